@@ -59,6 +59,7 @@ fn non_empty(text: &str) -> Option<Text> {
     (!text.is_empty()).then(|| Text::from(text))
 }
 
+/// Parses the `message` that `program` logged. Returns `None` if it is not about authentication.
 pub(crate) fn parse(program: &str, message: &str) -> Option<AuthMessage> {
     if let Some((times, inner)) = repeated(message) {
         let mut auth = parse(program, inner)?;
@@ -86,6 +87,7 @@ pub(crate) fn repeated(message: &str) -> Option<(u32, &str)> {
     Some((times.parse().ok()?, inner.strip_suffix(']')?.trim()))
 }
 
+/// Parses `Failed password for root from HOST port 41 ssh2` and sshd's other results.
 fn sshd(message: &str) -> Option<AuthMessage> {
     let message = message.strip_prefix("error: ").unwrap_or(message);
     if let Some(rest) = message.strip_prefix("PAM: ") {
@@ -156,11 +158,13 @@ fn pam(program: &str, message: &str) -> Option<AuthMessage> {
     let activity = if is_switch { AuthActivity::Switch } else { AuthActivity::Logon };
 
     let auth = if let Some(fields) = message.strip_prefix("authentication failure; ") {
-        // A directory module rejects the same attempt as `pam_unix`, so they must be told apart.
+        // `pam_unix` and a directory module such as `pam_sss` each log the same failed attempt. The
+        // method names the latter, so that the two lines can be told apart.
         let method = non_empty(module).filter(|module| module != "unix");
         pam_fields(AuthMessage { method, ..AuthMessage::failure() }, fields)
     } else if let Some(fields) = message.strip_prefix("authentication success; ") {
-        // This explains the rejection by `pam_unix`, and some services log no other success.
+        // A directory module accepts an account that `pam_unix` has just rejected. Some services
+        // log no other line for the success.
         let auth = AuthMessage::new(activity, AuthOutcome::Success);
         pam_fields(AuthMessage { method: non_empty(module), ..auth }, fields)
     } else if let Some(rest) = message.strip_prefix("PAM ") {

@@ -37,6 +37,7 @@ fn sudo(draft: &mut EventDraft, message: &str, is_allowed: bool) {
     }
 
     add_text(draft, "COMMAND", command);
+    // A refused command never ran, so it gets no fields of a started process.
     if is_allowed {
         add_text(draft, "Image", command.split(' ').next().unwrap_or(command));
         add_text(draft, "CommandLine", command);

@@ -12,6 +12,7 @@ use domain::event::Value;
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, DefaultHasher};
 
+/// The typed fields of an event that are looked for, in the order in which `fill` unpacks them.
 const SLOTS: [Slot; 6] =
     [Slot::Time, Slot::SrcHost, Slot::DstHost, Slot::SrcPort, Slot::DstPort, Slot::User];
 
@@ -99,6 +100,7 @@ pub(crate) fn fill(
         [time, src, dst, src_port, dst_port, user].into_iter().flatten().collect();
     taken.sort_unstable();
     draft.typed += taken.len() as u32;
+    // Removing from the back keeps the remaining indexes valid.
     for at in taken.into_iter().rev() {
         fields.remove(at);
     }

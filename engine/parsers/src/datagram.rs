@@ -14,6 +14,7 @@ const ERROR: u16 = 3;
 
 const DEBUG: u16 = 7;
 
+/// The highest facility, 23, times 8, plus the highest severity, 7.
 const MAX_PRIORITY_VALUE: u16 = 191;
 
 /// Returns the priority of a datagram from its `<PRI>` header, or normal priority if it has none.

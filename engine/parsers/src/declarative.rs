@@ -2,6 +2,9 @@
 //!
 //! `docs/reference/parsers.md` specifies the format, and the built-in parsers are in this crate's
 //! `definitions/` directory. `formats::declared` offers records to the set.
+//!
+//! *Added* parsers are those that a user supplies. A parser's *markers* are strings of which a line
+//! or its syslog program must contain one, so one search rules out most parsers.
 
 mod condition;
 mod definition;
@@ -29,7 +32,8 @@ use markers::{Markers, ParserSet};
 use path::NameFilter;
 use std::sync::{Arc, LazyLock};
 
-/// A test validates these, so that a run compiles only the patterns that it needs.
+/// These are not validated on loading, which would compile all their patterns. A test validates
+/// them instead.
 static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| {
     let parsers = BUILT_IN_PARSERS.iter().filter_map(|(_, yaml)| Parser::built_in(yaml));
     let parsers = in_order_of_trial(parsers.collect());
@@ -53,14 +57,15 @@ struct BuiltIn {
 #[derive(Debug)]
 struct Added {
     parsers: Vec<Parser>,
-    /// Finds the strings of which a line must contain one to be any parser's. `None` if any line
-    /// may be.
+    /// Searches for the markers of all these parsers. With `None`, as when a parser has no markers,
+    /// every line is offered to them.
     markers: Option<AhoCorasick>,
 }
 
 fn in_order_of_trial(mut parsers: Vec<Parser>) -> Vec<Parser> {
-    // A reader that searches the line would otherwise find its format in a user agent. A parser for
-    // one product precedes one that takes every line of a format.
+    // `false` sorts first. Parsers that search the whole line come last, or they could claim a web
+    // request whose user agent contains `CEF:`. Among them, a parser for one product precedes one
+    // that takes every line of a format.
     parsers.sort_by_cached_key(|parser| {
         (parser.searches_line(), parser.takes_whole_format(), parser.name().to_owned())
     });
@@ -109,6 +114,7 @@ pub struct Parsers {
 }
 
 impl PartialEq for Parsers {
+    /// Compares by identity: sets with added parsers are equal only if they are clones.
     fn eq(&self, other: &Self) -> bool {
         self.added.as_ref().map(Arc::as_ptr) == other.added.as_ref().map(Arc::as_ptr)
     }

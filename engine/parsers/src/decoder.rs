@@ -94,6 +94,7 @@ pub struct Decoder {
     pushed: u64,
     /// The events of the buffered chunks that were parsed ahead.
     prepared: VecDeque<PreparedRecords>,
+    /// The number of events that were taken from `prepared`.
     predecoded: u64,
     format: Option<Format>,
     headers: Headers,
@@ -107,11 +108,12 @@ pub struct Decoder {
     alignment: Option<Alignment>,
     /// Not checkpointed, so a resumed decoder starts from the configured year and offset.
     clock: LocalClock,
-    /// Not checkpointed. The pipeline finds the repeats that span decoders.
-    /// Absent in a decoder that [explains each record](Self::next_event).
+    /// Recognizes records that the source delivers twice. It is not checkpointed, and the pipeline
+    /// finds the repeats that span decoders. Absent after [`Self::next_event`].
     recent: Option<RecentRecords>,
     repeats: u64,
     repeats_at_checkpoint: u64,
+    /// The state of the parsers that are declared in YAML.
     declared: ParserState,
     /// The last parser that yielded an event, and the number of events from all parsers.
     last_parser: Option<(Text, u64)>,
@@ -252,6 +254,8 @@ impl Decoder {
                 return Some(self.take_batch(before));
             }
 
+            // The rows of a new table wait until the upcoming ones show whether dates have the day
+            // or the month first.
             let (ahead, at_end) = self.framer.unframed();
             if self.headers.csv.as_ref().is_some_and(|header| !header.is_resolved()) {
                 if !csv::resolve_date_order(&mut self.headers.csv, ahead, at_end, &self.options) {
@@ -270,6 +274,8 @@ impl Decoder {
                 self.note_last_event();
             }
 
+            // The first event sets the year and offset of its batch. A later one that does not fit
+            // starts the next batch, so this one ends at the state `before` it.
             if event_count == 0 {
                 self.adopt_clock();
             } else if has_new_event && self.defer_last_event() {
@@ -368,6 +374,7 @@ impl Decoder {
         let position = self.framer.position();
         Progress {
             offset: position.offset,
+            // The position has the number of the next line, counted from 1.
             line: position.line - 1,
             counts: self.counts,
             repeats: self.repeats,
@@ -456,7 +463,8 @@ impl Decoder {
         };
         let parsed = match &parsed {
             _ if weight > MAX_EVENT_WEIGHT => Err(Error::TooHeavy(weight)),
-            // As a generic event, it would keep the fields that its parser hides.
+            // No parser can recognize malformed JSON, so its envelope became a generic event. That
+            // event would expose the fields that the parser drops or masks.
             Ok(_) if self.declared.has_broken_json && self.options.parsers.hides_part(record) => {
                 Err(Error::Foreign("valid JSON inside its envelope"))
             }
@@ -490,7 +498,8 @@ impl Decoder {
         }
     }
 
-    /// Cloud logs routinely repeat a fifth of their records, which is no sign of damage.
+    /// Counts a repeated record as a comment instead of quarantining it. Cloud logs routinely
+    /// repeat a fifth of their records, which is no sign of damage.
     fn skip_repeat(&mut self, position: Position, mut event: Box<Event>, raw: Vec<u8>) {
         self.counts.comments += 1;
         self.repeats += 1;
@@ -505,6 +514,7 @@ impl Decoder {
     }
 
     fn reject(&mut self, position: Position, reason: Error, mut raw: Vec<u8>) {
+        // A parser that recognized the record has already redacted it.
         if self.declared.parser.is_none() {
             let last = self.last_parser.as_ref().map(|(name, _)| name.as_str());
             self.options.parsers.redact_unrecognized(&mut raw, last);

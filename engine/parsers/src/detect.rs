@@ -1,5 +1,8 @@
 //! Per-record format detection. A record is parsed in the format of its predecessor if possible,
 //! and otherwise in any other format that accepts it.
+//!
+//! A *parser* is declared in YAML, whereas a *format* is written in Rust. Once a parser has
+//! recognized a record, `ctx.declared.parser` is set, and its error is final.
 
 use crate::error::Error;
 use crate::formats::wrapper::strip_colors;
@@ -64,6 +67,7 @@ pub(crate) fn read(
     ctx: &mut ParseContext<'_>,
 ) -> Result<Parsed, Error> {
     let parsed = read_in_any_format(record, format, ctx);
+    // The last resort is a syslog message without a time, which is dated by its arrival.
     if let Err(Error::NoTime | Error::Unknown | Error::Syslog(_) | Error::Json(_)) = parsed
         && let Some(dated) = syslog::read_undated(record, ctx)
     {
@@ -101,6 +105,7 @@ fn read_in_any_format(
         match current.read(record, ctx) {
             Ok(parsed) => return Ok(parsed),
             Err(error) if ctx.declared.parser.is_some() => return Err(error),
+            // The user has fixed the format, so no other is tried.
             Err(error) if ctx.options.format.is_some() => return comment_or(record, error),
             Err(error) => reason = error,
         }
@@ -153,6 +158,7 @@ fn read_in_other_format(
 }
 
 fn read_declared_line(record: &[u8], ctx: &mut ParseContext<'_>) -> Option<Result<Parsed, Error>> {
+    // JSON reaches the parsers as fields, and `#` starts a comment or a header.
     if matches!(record.trim_ascii_start(), [b'{' | b'#', ..]) {
         return None;
     }

@@ -73,7 +73,8 @@ fn vendor_fingerprint(event: &Event) -> Option<u64> {
         Body::Authentication(logon) => logon.outcome.name().hash(&mut hasher),
         _ => {
             let operation = event.extra("api.operation").and_then(Value::as_str);
-            // The raw record depends on its indentation and envelope.
+            // The size of the fields tells the parts of a record apart. It excludes the raw record,
+            // whose length varies with its indentation and envelope.
             let size = weight(event) - event.raw.len as usize;
             (operation, size).hash(&mut hasher);
         }
@@ -82,6 +83,8 @@ fn vendor_fingerprint(event: &Event) -> Option<u64> {
 }
 
 /// Returns whether an ID is a placeholder, such as `<id>` or all zeros.
+///
+/// Any ID without a digit from 1 to 9 counts as one.
 pub(crate) fn is_placeholder(id: &str) -> bool {
     !id.bytes().any(|byte| matches!(byte, b'1'..=b'9'))
 }

@@ -49,6 +49,8 @@ pub fn emit(event: &Event) -> Json {
         _ => Severity::Informational,
     };
     top.insert("class_uid".into(), class_uid.into());
+    // OCSF defines the category as the thousands of the class, and the type as the class followed
+    // by two digits for the activity.
     top.insert("category_uid".into(), (class_uid / 1_000).into());
     top.insert("activity_id".into(), activity.into());
     top.insert("type_uid".into(), (class_uid * 100 + activity).into());
@@ -87,6 +89,7 @@ fn unmapped(event: &Event, mut extension: Object) -> Object {
 
     let mut members = Object::new();
     for (name, value) in &event.extra {
+        // A field with the extension's own name would be overwritten below.
         if name == EXTENSION_KEY {
             extension.insert("same_name".into(), to_json(value));
         } else {
@@ -178,11 +181,13 @@ fn write_body(body: &Body, top: &mut Object, extension: &mut Object) -> u64 {
             put(extension, "detail", &anomaly.detail);
             ids::OTHER
         }
+        // In every OCSF enumeration, 0 means unknown.
         Body::Generic => 0,
     }
 }
 
 fn write_flow(flow: &Flow, top: &mut Object, extension: &mut Object) -> u64 {
+    // These are IANA's protocol numbers.
     let (number, name) = match flow.protocol {
         Protocol::Tcp => (6, "tcp"),
         Protocol::Udp => (17, "udp"),
@@ -253,6 +258,7 @@ fn write_http(http: &Http, top: &mut Object) -> u64 {
     put_object(top, "http_response", response);
 
     let method = http.method.as_deref().unwrap_or_default();
+    // OCSF numbers the HTTP activities in this order, from 1.
     let known = ["CONNECT", "DELETE", "GET", "HEAD", "OPTIONS", "POST", "PUT", "TRACE"];
     known.iter().position(|name| *name == method).map_or(ids::OTHER, |index| index as u64 + 1)
 }
@@ -345,6 +351,7 @@ fn write_alert(alert: &ExternalAlert, top: &mut Object) {
         info["types"] = json!([category.as_str()]);
     }
     if let Some(rule) = &alert.rule_id {
+        // Type 1 is a rule.
         info["analytic"] = json!({ "type_id": 1, "uid": rule.as_str() });
     }
     top.insert("finding_info".into(), info);

@@ -10,6 +10,7 @@ use domain::{Host, Text};
 #[derive(Debug, Default)]
 pub(crate) struct FieldExtractor {
     pub(crate) fields: Fields,
+    /// The number of extracted members, which the event reports as its typed fields.
     pub(crate) taken: u32,
 }
 

@@ -3,6 +3,10 @@
 //!
 //! The framer buffers at most one chunk and one record. An oversized record is discarded as it
 //! arrives, and only its length and an excerpt are reported. Records are not interpreted here.
+//!
+//! To *frame* a record is to determine its bytes and advance past them. The text around records,
+//! such as `{"Records":[`, is framed too, and the decoder counts it as a comment. A *document* is a
+//! record that is collected line by line.
 
 mod audit;
 mod elements;
@@ -53,6 +57,7 @@ impl Attempt {
     }
 }
 
+/// Whether and how the source has ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum EndState {
     Open,
@@ -69,10 +74,14 @@ struct Discard {
     /// The number of complete lines before the one being discarded.
     lines: u64,
     excerpt: Vec<u8>,
+    /// Whether the line break that ends the record has arrived. It is not part of `length`.
     ended: bool,
 }
 
 /// Splits pushed bytes into records.
+///
+/// The indexes into `buffer` satisfy `head <= line_start <= scanned`. At most one of `document` and
+/// `discard` is set.
 #[derive(Debug)]
 pub(crate) struct Framer {
     buffer: Vec<u8>,
@@ -86,15 +95,16 @@ pub(crate) struct Framer {
     document: Option<Document>,
     /// The source offset of the buffer's first byte.
     base: u64,
-    /// The number of lines before `head`. `document_lines` counts the complete lines of the open
-    /// document.
+    /// The number of lines before `head`.
     lines: u64,
+    /// The number of complete lines in the open document.
     document_lines: u64,
     array: ArrayMode,
     /// The number of bytes after `head` that have been searched for the end of an XML event.
     xml_scanned: usize,
     discard: Option<Discard>,
     end: EndState,
+    /// The maximum size of a record, in bytes.
     limit: usize,
 }
 
@@ -128,6 +138,7 @@ fn split_indent(line: &[u8]) -> (usize, &[u8]) {
 }
 
 impl Framer {
+    /// Creates a framer that starts after `offset` bytes and `lines` lines of its source.
     pub(crate) fn new(offset: u64, lines: u64, limit: usize) -> Self {
         let unknown = ArrayMode::Unknown(ElementScanner::default());
         Self {
@@ -160,6 +171,7 @@ impl Framer {
         (&self.buffer[self.head..], self.end != EndState::Open)
     }
 
+    /// Appends a chunk, without the part that belongs to a record that is being discarded.
     pub(crate) fn push(&mut self, mut bytes: &[u8]) {
         if self.end != EndState::Open {
             return;
@@ -207,12 +219,15 @@ impl Framer {
     }
 
     /// Returns the next record and its position, and advances past it.
+    ///
+    /// Returns `None` if more input is needed, or the source is exhausted.
     pub(crate) fn next(&mut self) -> Option<(Position, Frame)> {
         let position = self.position();
         if self.discard.is_some() {
             return self.finish_discard(position);
         }
 
+        // Records that need not end with their line come first. All others are read by lines.
         if self.document.is_none() {
             match self.next_flow_tuple().or_else(|| self.next_element()).or_else(|| self.next_xml())
             {
@@ -242,6 +257,7 @@ impl Framer {
         let line = &self.buffer[self.line_start..line_end];
         let (indent, content) = split_indent(line);
         match self.document {
+            // A brace on a line of its own starts pretty-printed JSON.
             None if content == b"{" => self.document = Some(Document::Json(indent)),
             None if audit::starts_event(line) && self.can_extend(line.len()) => {
                 self.document = Some(Document::Audit);
@@ -308,6 +324,7 @@ impl Framer {
         let (bytes, at_end) = self.unframed();
         let (length, mode) = match opening(bytes, at_start) {
             Opening::Array(length) => (length, ArrayMode::Yes(ElementScanner::default())),
+            // Elements that start on their own lines are framed as lines or documents.
             Opening::Lines(length) => (length, ArrayMode::No),
             Opening::Incomplete if !at_end => return Attempt::Incomplete,
             Opening::Incomplete | Opening::Other => return Attempt::NoMatch,
@@ -323,11 +340,14 @@ impl Framer {
     fn close_array(&mut self, first: u8) -> Attempt {
         let (bytes, at_end) = self.unframed();
         match first {
+            // In a pretty-printed page of Duo's API, an indented `"metadata": {..}` follows the
+            // records. It is no event, so it becomes an empty record.
             b' ' => match trailing_metadata(bytes) {
                 Metadata::Found { length } => Attempt::Framed(self.cut_prefix(0, length)),
                 Metadata::Incomplete if !at_end => Attempt::Incomplete,
                 Metadata::Incomplete | Metadata::Absent => Attempt::NoMatch,
             },
+            // Concatenated files put the next array on the same line, as in `]}{"Records":[`.
             b']' | b'}' => {
                 let Some(length) = closing(bytes) else { return Attempt::NoMatch };
                 self.array = ArrayMode::No;
@@ -362,11 +382,13 @@ impl Framer {
             return Attempt::Incomplete;
         };
 
+        // After a resume, an object is an element only if `,{` or `]` follows on its line.
         let is_same_line = !bytes[found.end..found.next].contains(&b'\n');
         let is_element = in_array || (is_same_line && (found.has_next || found.closes));
         self.array = match (is_element, found.has_next) {
             (true, true) => ArrayMode::Yes(ElementScanner::default()),
-            // With one element per line, only the last element reveals the array.
+            // A comma and a line break follow, so line framing can take this object. Scanning goes
+            // on, because the last object may share its line with the closing `]`.
             (false, true) => ArrayMode::Unknown(ElementScanner::default()),
             (_, false) => ArrayMode::No,
         };
@@ -379,6 +401,7 @@ impl Framer {
     /// Frames the next flow of an Azure flow log. The JSON before one becomes a blank record.
     fn next_flow_tuple(&mut self) -> Attempt {
         let (bytes, at_end) = self.unframed();
+        // The JSON starts with a bracket or a byte order mark, and each flow is a quoted string.
         if !matches!(bytes, [b'{' | b'[' | b'"' | BOM_START, ..]) {
             return Attempt::NoMatch;
         }
@@ -420,6 +443,7 @@ impl Framer {
         let visible_end = line_end.min(self.head.saturating_add(self.limit).saturating_add(1));
         let end = self.head + joined::first_record_length(&self.buffer[self.head..visible_end])?;
         self.scanned = line_end;
+        // The next record is on the same line, so no byte is skipped and no line is counted.
         Some(self.cut(end, end, 0))
     }
 
@@ -429,7 +453,7 @@ impl Framer {
         self.cut(self.head + length, self.head + consumed, lines)
     }
 
-    /// Frames `head..end` and continues at `next`.
+    /// Frames `head..end` and continues at `next`, which is `lines` lines further on.
     fn cut(&mut self, end: usize, next: usize, lines: u64) -> Frame {
         let start = self.head;
         self.head = next;
@@ -447,8 +471,9 @@ impl Framer {
         Frame::Record { start, end }
     }
 
-    /// Returns whether an audit event of this length may continue. The margin ensures that a line
-    /// crossing the limit is long enough to be attributed.
+    /// Returns whether an audit event of `length` bytes may take another line. There must be room
+    /// for that line's header, whose ID tells whether it belongs to the event. Otherwise, a partial
+    /// line of the next event could get this one discarded as oversized.
     fn can_extend(&self, length: usize) -> bool {
         length + audit::MAX_HEADER_BYTES <= self.limit
     }
@@ -460,6 +485,7 @@ impl Framer {
 
     /// Frames an unterminated document, because another record starts at `line_start`.
     fn cut_before_line(&mut self) -> Frame {
+        // The current line is scanned again as a new record. The line break before it is left out.
         let end = self.line_start;
         self.scanned = end;
         self.cut(end.saturating_sub(1), end, self.document_lines)
@@ -498,6 +524,7 @@ impl Framer {
 
         let length = self.buffer.len();
         let is_oversized = length - self.head > self.limit;
+        // Before the line is discarded or taken whole, split off any record that is complete in it.
         if (is_oversized || self.end != EndState::Open)
             && let Some(frame) = self.cut_joined(length)
         {
@@ -534,6 +561,7 @@ impl Framer {
             ended: false,
         });
 
+        // The position stays at the record's start until `finish_discard` adds its length.
         self.base += self.head as u64;
         self.buffer.clear();
         self.head = 0;

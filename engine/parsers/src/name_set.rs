@@ -26,6 +26,8 @@ impl NameSet {
     }
 
     /// Hashes only the length and both ends, which tell most names of a record apart.
+    ///
+    /// Returns the index of a word, and the mask of the name's bit in it.
     #[inline]
     fn position(name: &str) -> (usize, u64) {
         let bytes = name.as_bytes();

@@ -75,6 +75,7 @@ impl Decimal {
             decimals = read_digits(&mut length)?;
         }
 
+        // JSON forbids leading zeros. The limit on digits also rejects a mantissa that has wrapped.
         let is_valid = (whole == 1 || bytes[0] != b'0') && whole + decimals <= Self::MAX_DIGITS;
         is_valid.then_some(Self { mantissa, decimals, length })
     }

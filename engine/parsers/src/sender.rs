@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 pub struct SenderHeaders {
     /// The latest header of each format. A request may end in the middle of one.
     pub(crate) current: Headers,
+    /// All distinct Zeek headers, because a sender may interleave the rows of several logs.
     pub(crate) zeek: Layouts,
 }
 

@@ -113,6 +113,7 @@ pub(crate) fn epoch(value: f64) -> Option<Timestamp> {
 /// Like [`epoch`], but for integers and exact to the microsecond.
 pub(crate) fn epoch_int(value: i64) -> Option<Timestamp> {
     let size = value.unsigned_abs();
+    // The arms are seconds, milliseconds, microseconds and nanoseconds.
     Some(Timestamp::from_micros(match size {
         0..100_000_000_000 => value.checked_mul(1_000_000)?,
         100_000_000_000..100_000_000_000_000 => value.checked_mul(1_000)?,
@@ -221,6 +222,8 @@ pub(crate) fn any(text: &str, offset_seconds: i32) -> Option<Timestamp> {
 }
 
 /// Parses a leading `Mmm dd hh:mm:ss` in `year`, and returns the time and the remaining text.
+///
+/// The time is `None` if the date does not exist in that year.
 pub(crate) fn yearless(text: &str, year: i16, offset: i32) -> Option<(Option<Timestamp>, &str)> {
     let month = months::ENGLISH.iter().position(|name| text.starts_with(name))? as i8 + 1;
     let rest = text.get(3..)?.trim_start();

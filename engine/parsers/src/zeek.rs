@@ -2,6 +2,9 @@
 //!
 //! The TSV, JSON and CSV parsers share this mapping, so a record yields the same event in every
 //! encoding.
+//!
+//! A *slot* is a typed field of the event. A log has only its own slots, so a `_` arm that assigns
+//! a field stands for the one slot of that log that the other arms leave.
 
 use crate::error::Error;
 use crate::record::EventDraft;
@@ -108,6 +111,7 @@ pub(crate) fn assign(
     name: &str,
     value: Value,
 ) -> Result<(), Error> {
+    // The field is counted as typed in advance, which `Slot::Extra` takes back.
     draft.typed += 1;
     match slot {
         Slot::Time => draft.time = Some(value.time(0)?),
@@ -298,6 +302,7 @@ fn http_field(http: &mut Http, slot: Slot, value: Value) -> Result<Option<Value>
         Slot::RequestBytes => http.request_bytes = value.count()?,
         Slot::ResponseBytes => http.response_bytes = value.count()?,
         _ => {
+            // The event has one MIME type, so a list of several is also kept untyped.
             let mut mime_types = value.texts();
             if mime_types.len() > 1 {
                 http.mime = Some(mime_types.swap_remove(0));

@@ -17,6 +17,8 @@ pub(crate) enum ZeekLog {
 }
 
 /// The typed event field that a log field fills. The log type determines which body it belongs to.
+///
+/// `Extra` means none: the field is stored untyped, under its own name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[rustfmt::skip]
 pub(crate) enum Slot {

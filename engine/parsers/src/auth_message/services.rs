@@ -35,9 +35,11 @@ fn value<'a>(message: &'a str, key: &str) -> Option<&'a str> {
     rest.split(',').next()
 }
 
+/// Parses `Authentication failed from HOST` and `Kerberos authentication failed`.
 fn klogind(message: &str) -> Option<AuthMessage> {
     let auth = || AuthMessage { method: non_empty("kerberos"), ..AuthMessage::failure() };
     match message.strip_prefix("Authentication failed from ") {
+        // `with_peer` expects `USER from HOST`, and the message names no user.
         Some(peer) => auth().with_peer(&format!(" from {peer}")),
         None => message.starts_with("Kerberos authentication failed").then(auth),
     }
@@ -48,6 +50,7 @@ fn ftpd(message: &str) -> Option<AuthMessage> {
     Some(success().with_peer(&format!(" from {peer}"))?.with_user("anonymous"))
 }
 
+/// Parses `FAILED LOGIN 1 FROM tty1 FOR 'alice', Authentication failure`.
 fn login(message: &str) -> Option<AuthMessage> {
     let rest = message.strip_prefix("FAILED LOGIN ")?;
     let user = after(rest, " FOR ")?.split(',').next()?;
@@ -84,6 +87,7 @@ fn postfix(message: &str) -> Option<AuthMessage> {
         (success(), value(rest, ", sasl_method=")?)
     } else {
         let (method, reason) = after(rest, ": SASL ")?.split_once(" authentication failed")?;
+        // This reports an outage, and not wrong credentials.
         if reason.contains("Connection lost to authentication server") {
             return None;
         }

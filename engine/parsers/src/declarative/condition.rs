@@ -11,9 +11,11 @@ use yaml_serde::Value as Yaml;
 #[serde(try_from = "Yaml")]
 pub(super) struct Conditions(Vec<Alternative>);
 
+/// One mapping such as `{event: login, user: '*'}`, all of whose tests must hold.
 #[derive(Debug)]
 struct Alternative {
     tests: Vec<FieldTest>,
+    /// The fields that must be present, as a Bloom filter.
     required: NameFilter,
 }
 
@@ -21,6 +23,7 @@ struct Alternative {
 struct FieldTest {
     path: Path,
     patterns: Vec<Wildcard>,
+    /// Whether the YAML lists `null` among the patterns.
     may_be_missing: bool,
 }
 
@@ -66,6 +69,7 @@ impl FieldTest {
 
     fn holds(&self, record: &PathValues<'_>) -> bool {
         let is_present = || self.path.values(record).any(|value| !matches!(value, Value::Null));
+        // `*` tests only for presence, so it also accepts an object, which has no text.
         if self.patterns.iter().any(Wildcard::is_any) {
             return self.may_be_missing || is_present();
         }
@@ -102,6 +106,7 @@ impl Conditions {
     /// Returns whether a table with these columns has all fields that an alternative requires.
     pub(super) fn fit_columns(&self, columns: &[domain::Text]) -> bool {
         let has = |path| columns.iter().any(|name| name.eq_ignore_ascii_case(path));
+        // An alternative that requires no field would fit every table.
         let fits = |tests| required_paths(tests).next().is_some() && required_paths(tests).all(has);
         self.0.iter().any(|alternative| fits(&alternative.tests))
     }

@@ -38,6 +38,7 @@ const SPECIAL_FIELDS: [&str; 3] = [TIME, FORWARDED_FOR, RECORD_ID];
 
 pub(super) type ValueMap = BTreeMap<String, Expressions>;
 
+/// The keys of a parser's YAML, as `docs/reference/parsers.md` specifies them.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Definition {
@@ -184,6 +185,7 @@ impl Definition {
         Self::parse(settings, Self::built_in_without_mapping)
     }
 
+    /// Parses `yaml`, and merges in the parser that it `extends`, which `parse_base` reads.
     fn parse(yaml: &str, parse_base: fn(&str) -> Result<Self, String>) -> Result<Self, String> {
         let mut definition: Self = yaml_serde::from_str(yaml).map_err(|error| error.to_string())?;
         for layout in &mut definition.layouts {
@@ -266,6 +268,7 @@ impl Definition {
 
         let (extractions, others) = self.all_patterns();
         for pattern in extractions {
+            // The whole match counts as one group.
             let groups = pattern.get().map_err(ToString::to_string)?.captures_len();
             require(groups > 1, "`extract` needs a group in parentheses")?;
         }
@@ -275,13 +278,16 @@ impl Definition {
         Ok(())
     }
 
-    /// Checks that a pair is not hidden while its list still holds the value.
+    /// Checks that a secret which is hidden in a pair does not remain in the pair's list. With
+    /// `pairs: {Parameters: [Name, Value]}`, the field `Parameters.Password` is only a copy, so
+    /// `Parameters` or `Parameters.Value` must be hidden too.
     fn validate_hidden_pairs(&self) -> Result<(), String> {
         let masks = self.events.iter().flat_map(|kind| &kind.mask).chain(&self.mask);
         let hidden = masks.map(Mask::field).chain(self.drop.iter().map(String::as_str));
         for (list, keys) in &self.pairs {
             let members: Vec<_> =
                 hidden.clone().filter_map(|path| path_after(path, list)).collect();
+            // An empty member is the list itself, and `keys[1..]` hold the values.
             let is_source = |member: &&str| {
                 member.is_empty() || keys[1..].iter().any(|key| key.eq_ignore_ascii_case(member))
             };
@@ -323,6 +329,7 @@ impl Definition {
     }
 
     fn validate_mapping(&self) -> Result<(), String> {
+        // A record to which no entry of `events` applies becomes a generic event.
         let classes: Vec<Class> =
             self.events.iter().map(|kind| kind.class).chain([Class::Generic]).collect();
         validate_map("map", &self.map, &classes)?;
@@ -361,6 +368,7 @@ fn validate_map(place: &str, map: &ValueMap, classes: &[Class]) -> Result<(), St
         };
 
         for constant in value.constants() {
+            // The draft only tests the constant, so its UTC offset does not matter.
             Draft::new(class, 0)
                 .set(slot, constant)
                 .map_err(|error| format!("{place}: {error}"))?;

@@ -164,6 +164,8 @@ impl Mapping {
             return value.time(defaults.utc_offset_seconds).map(Some);
         }
 
+        // If the record has a time that cannot be converted, that is an error only when the header
+        // has none either.
         match source.input(values) {
             Some(unconverted) if header_time.is_none() => {
                 Err(Error::Time(abbreviate(&unconverted)))
@@ -193,6 +195,8 @@ impl Mapping {
         }
 
         let mut event = draft.finish();
+        // The host that logged an event is its default target, except for a flow, which the host
+        // may only have observed.
         if kind.class != Class::Flow && event.dst_host.is_none() {
             event.dst_host = header.host.map(Host::parse);
         }

@@ -28,7 +28,8 @@ impl ParserSet {
     }
 }
 
-/// Finds the strings of which a line must contain one to be a parser's.
+/// Searches for the markers of many parsers. A parser reads a line only if it contains one of the
+/// parser's markers, such as `CEF:`.
 #[derive(Debug)]
 pub(super) struct Markers {
     /// Searchers, each with the parsers that its strings select.
@@ -43,7 +44,8 @@ impl Markers {
             *owners.entry(marker).or_default() |= 1 << parser;
         }
 
-        // A search reports only the longest string at each position.
+        // A search reports only the longest marker at each position, so a hit must also select the
+        // parsers whose markers are its prefixes.
         let selected_by = |found: &&str| {
             let prefixes = owners.iter().filter(|(marker, _)| found.starts_with(**marker));
             ParserSet(prefixes.fold(0, |all, (_, parsers)| all | parsers))

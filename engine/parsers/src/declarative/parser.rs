@@ -116,6 +116,8 @@ impl Parser {
     }
 
     /// Returns the approximate memory of a parser, without compiling it.
+    ///
+    /// The size is in bytes.
     pub fn estimated_size(yaml: &str) -> Result<usize, String> {
         let expanded_size = budgets::yaml::check(yaml).map_err(|error| error.to_string())?;
         Ok(expanded_size + Definition::from_yaml(yaml)?.compiled_size()?)
@@ -215,8 +217,11 @@ impl Parser {
         let before = message.split(marker).next().unwrap_or_default().trim_start();
 
         match program {
+            // These characters indicate the fields of another format.
             None => !before.contains(['\t', '<', '=', '"', '\'']),
+            // Only the first key may precede the first `=`.
             Some(_) if marker == "=" => !before.contains(char::is_whitespace),
+            // The `CEF:` or `LEEF:` of a line without a tag is itself taken for the tag.
             Some(program) => before.is_empty() || marker.strip_suffix(':') == Some(program),
         }
     }
@@ -268,14 +273,17 @@ impl Parser {
     pub(crate) fn read_line<'a>(&'a self, line: &Line<'a>) -> Result<Record<'a>, Mismatch<'a>> {
         self.check_line(line)?;
 
-        // The other readers skip a header themselves, whose end may have been misjudged.
+        // Patterns and columns are anchored at the start of the message. The end of a syslog header
+        // may have been misjudged, so they try each possible start. The other readers search the
+        // whole line.
         let is_anchored = !self.searches_line();
         let messages = [line.message, line.tagged_message].into_iter().flatten();
         let messages = messages.map(|message| (message, *line));
         let hostless = line
             .after_time
             .map(|(time, message)| (message, Line { time: Some(time), ..Line::default() }));
-        // A pattern that matches the whole line has read what only looked like a header.
+        // If an anchored reader accepts the whole line, its start only looked like a header, and
+        // supplies no host or time.
         let has_header = !is_anchored || line.message.is_none();
         let whole = (line.whole, if has_header { *line } else { Line::default() });
         let readings = messages.chain(hostless).filter(|_| is_anchored).chain([whole]);
@@ -356,6 +364,7 @@ impl Parser {
         let hidden = whole.into_iter().map(Mask::field).chain(dropped);
         let lowercase = record.to_ascii_lowercase();
         if let Some(end) = hidden.filter_map(|path| end_of_key(&lowercase, path)).min() {
+            // The delimiter after the key stays. Where the value ends is unknown.
             record.truncate(end + 1);
             record.extend(MASK.as_bytes());
         }
@@ -395,5 +404,6 @@ impl Parser {
 fn end_of_key(lowercase_record: &[u8], path: &str) -> Option<usize> {
     let name = path.rsplit('.').next()?.to_ascii_lowercase();
     let mut ends = memchr::memmem::find_iter(lowercase_record, &name).map(|at| at + name.len());
+    // These bytes end a key in JSON, escaped JSON, `key=value` and `key: value`.
     ends.find(|end| matches!(lowercase_record.get(*end), Some(b'"' | b'\\' | b'=' | b':')))
 }

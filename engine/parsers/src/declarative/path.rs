@@ -54,6 +54,7 @@ pub(super) fn retain(
         return;
     }
 
+    // `path_after` returns the rest of the path below `name`, which is empty if it ends there.
     fields.retain_mut(|(name, value)| match path_after(path, name) {
         None => true,
         Some("") => keep(value, depth + 1),

@@ -61,11 +61,13 @@ impl Wildcard {
         Ok(Self { parts: pattern.split('*').map(Into::into).collect() })
     }
 
+    /// Returns whether the pattern consists only of `*`.
     pub(super) fn is_any(&self) -> bool {
         self.parts.len() > 1 && self.parts.iter().all(String::is_empty)
     }
 
     pub(super) fn matches(&self, text: &str) -> bool {
+        // A single part means that the pattern has no `*`.
         let [first, middle @ .., last] = self.parts.as_slice() else {
             return self.parts.iter().any(|whole| whole.eq_ignore_ascii_case(text));
         };

@@ -43,6 +43,8 @@ fn find_unescaped(text: &str, target: u8) -> Option<usize> {
 }
 
 /// Removes the backslash before each of the `escaped` characters. Any other backslash is literal.
+///
+/// If `escaped` lists `n` or `r`, these stand for a line feed and a carriage return.
 fn unescape(text: &str, escaped: &str) -> Value {
     if !text.contains('\\') {
         return Value::from(text);
@@ -136,7 +138,7 @@ fn spaced_pairs(text: &str, fields: &mut Fields) {
         let before = &text[value_start..at + found - next_key.len()];
         at += found + 1;
 
-        // Many products do not escape the `=` in a URL.
+        // Many products do not escape the `=` in a URL, so a later key must follow white space.
         if !next_key.is_empty() && (key.is_none() || before.ends_with([' ', '\t'])) {
             if let Some(key) = key {
                 fields.push((key.into(), unescape(before.trim_end(), ESCAPED)));
@@ -151,6 +153,7 @@ fn spaced_pairs(text: &str, fields: &mut Fields) {
     }
 }
 
+/// Reads `CEF:0|Vendor|Product|1.0|100|Name|5|src=192.0.2.1 msg=two words`.
 pub(super) fn cef(line: &str) -> Option<Fields> {
     let (mut fields, extension) = header(line, "CEF:", &CEF_HEADER)?;
     spaced_pairs(extension, &mut fields);
@@ -166,6 +169,8 @@ fn leef_delimiter(text: &str) -> Option<char> {
     }
 }
 
+/// Reads `LEEF:1.0|Vendor|Product|1.0|100|` and tab-separated pairs. Version 2 may name another
+/// delimiter in one more header field.
 pub(super) fn leef(line: &str) -> Option<Fields> {
     let (mut fields, rest) = header(line, "LEEF:", &LEEF_HEADER)?;
     let (_, version) = &fields[0];
@@ -207,12 +212,15 @@ fn fits_layout(cells: &[Cow<'_, str>], layout: &[String]) -> bool {
 }
 
 /// Names the cells of a line by the first layout that fits.
+///
+/// A layout lists the names of the columns, with `_` for one to skip.
 pub(super) fn columns<'a>(
     line: &'a str,
     separator: u8,
     layouts: &'a [Vec<String>],
 ) -> Option<Fields> {
     let widest = layouts.iter().map(Vec::len).max()?;
+    // A run of spaces counts as one separator.
     let cells = Cells::new(line, separator).filter(|cell| separator != b' ' || !cell.is_empty());
     let cells: Vec<Cow<'a, str>> = cells.take(widest).collect();
 

@@ -28,8 +28,11 @@ pub(super) enum Class {
 pub(super) struct Draft {
     pub(super) event: EventDraft,
     utc_offset_seconds: i32,
+    /// The evidence for the state of a flow, which applies unless `has_state` is set.
     hints: StateHints,
+    /// Whether the parser has set `conn_state`.
     has_state: bool,
+    /// Whether the parser has set a firewall's `action`. One that is no denial allowed the flow.
     has_action: bool,
 }
 
@@ -156,7 +159,8 @@ const DNS: &[Slot] = &[
     slot("rcode_name", body!(Dns.rcode = text)),
 ];
 
-/// The operation comes first, because its position marks an event as an API call.
+/// The operation comes first, because an event counts as an API call if that is its first untyped
+/// field.
 const API: &[Slot] = &[
     api!("api.operation", Value::text),
     api!("api.service", Value::text),
@@ -179,7 +183,8 @@ fn is_dash(value: &Value) -> bool {
     value.as_str() == Some("-")
 }
 
-/// Converts an optional field. Like the next two, it returns `Some(None)` for a dash.
+/// Converts an optional field. As in `number` and `seconds`, `None` means invalid, and `Some(None)`
+/// absent, which logs write as a dash.
 fn text(value: &Value) -> Option<Option<Text>> {
     Some(value.text().filter(|_| !is_dash(value)))
 }
@@ -215,6 +220,7 @@ fn activity(value: &Value) -> Option<AuthActivity> {
 fn set_host(host: &mut Option<Host>, port: &mut Option<u16>, value: &Value) -> Option<()> {
     let text = value.text()?;
     let mut name = text.trim();
+    // The last group of an IPv6 address without brackets is not a port.
     if let Some((before, after)) = name.rsplit_once(':')
         && (before.ends_with(']') || !before.contains(':'))
         && let Ok(number) = after.parse()
@@ -295,12 +301,14 @@ impl Draft {
         })
     }
 
-    /// Derives the state of a flow that names none, and takes no reply for a failed attempt.
+    /// Derives the state of a flow that names none. A server's reply that looks like a failed
+    /// attempt gets the neutral state `OTH`.
     pub(super) fn finish(mut self) -> EventDraft {
         let Body::Flow(flow) = &mut self.event.body else { return self.event };
 
         if !self.has_state {
-            // A firewall logs the first packet of a connection that it allows, and not the reply.
+            // A firewall logs only the first packet of a connection that it allows. The hints would
+            // take such a SYN for an unanswered attempt.
             let is_first_packet = flow.orig_packets.is_none() && flow.resp_packets.is_none();
             let is_allowed = self.has_action && self.hints.denial.is_none();
             if !(is_allowed && is_first_packet) {

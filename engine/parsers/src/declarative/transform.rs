@@ -1,4 +1,7 @@
 //! The steps that reshape a record before it is mapped: `lift`, `decode`, `pairs`, `drop`, `mask`.
+//!
+//! `path::retain` visits each value of a field, starting at depth 0, and keeps those for which the
+//! closure returns `true`.
 
 use super::path::{self, NameFilter};
 use super::pattern::LazyRegex;
@@ -18,6 +21,7 @@ pub(super) enum Mask {
     Part { field: String, pattern: LazyRegex },
 }
 
+/// Replaces text that holds JSON with its value. `depth` counts towards the nesting limit.
 fn decode_value(value: &mut Value, depth: usize) {
     if let Some(decoded) = value.as_str().and_then(|text| json::parse_nested(text, depth)) {
         *value = decoded;
@@ -58,6 +62,9 @@ fn lowercase(name: &str) -> domain::Text {
 
 /// Adds a field for each object in the list `name`. `keys` are the member with the field's name,
 /// and those that may hold its value. A repeated name gives a list.
+///
+/// With the keys `Name` and `Value`, the object `{"Name": "To", "Value": "x"}` in `Parameters` adds
+/// the field `Parameters.To`.
 pub(super) fn add_pairs(fields: &mut Fields, name: &str, keys: &[String]) {
     let mut pairs = BTreeMap::<String, Vec<Value>>::new();
     path::retain(fields, name, 0, &mut |list, _| {
@@ -126,6 +133,7 @@ impl Mask {
                 Some(text) if pattern.is_match(&text) => pattern.replace_all(&text, MASK).into(),
                 _ => return false,
             },
+            // Without a valid pattern, the whole value is masked.
             _ => MASK.to_owned(),
         };
         *value = Value::Text(masked.into());

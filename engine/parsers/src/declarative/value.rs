@@ -26,6 +26,7 @@ pub(crate) struct TimeDefaults {
 #[serde(try_from = "Yaml")]
 pub(super) struct Expressions(Vec<Expression>);
 
+/// A source and its conversions, which apply in the order of these fields.
 #[derive(Debug)]
 struct Expression {
     source: Source,
@@ -33,10 +34,12 @@ struct Expression {
     replace: Option<(LazyRegex, String)>,
     url_decode: bool,
     extract: Option<LazyRegex>,
-    /// A result of `None` makes the value missing.
+    /// A lookup table, in which the first matching pattern gives the result. The value is missing
+    /// if none matches or the result is `None`.
     values: Vec<(Wildcard, Option<Value>)>,
     lowercase: bool,
     scale: Option<f64>,
+    /// The `strptime` format of a time.
     format: Option<String>,
 }
 
@@ -83,6 +86,7 @@ fn constant(value: &Yaml) -> Result<Value, String> {
     })
 }
 
+/// Parses a template such as `{user}@{domain}`.
 fn parse_template(template: &str) -> Result<Source, String> {
     let braces: Vec<&str> = template.matches(['{', '}']).collect();
     if braces.chunks(2).any(|pair| pair != ["{", "}"]) {
@@ -316,6 +320,7 @@ impl Expressions {
 
     /// Returns the results that the parser spells out, so that they can be validated in advance.
     pub(super) fn constants(&self) -> impl Iterator<Item = &Value> {
+        // `scale` and `format` change a constant, so it is not the final result.
         self.0
             .iter()
             .filter(|expression| expression.scale.is_none() && expression.format.is_none())

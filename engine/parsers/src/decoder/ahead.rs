@@ -83,6 +83,7 @@ impl Predecoder {
         let mut framer = Framer::new(start as u64, 0, self.options.max_record_bytes);
         framer.push(&bytes[start..]);
         let records = self.prepare(framer);
+        // Offsets are relative to the chunk until `push_decoded` sets `start`.
         DecodedChunk { bytes, prepared: Some(PreparedRecords { assumed: self, start: 0, records }) }
     }
 
@@ -99,6 +100,7 @@ impl Predecoder {
         while misses < MAX_MISSES
             && let Some((position, frame)) = framer.next()
         {
+            // A record counts as a miss unless it is stored below.
             misses += 1;
             let Frame::Record { start, end } = frame else { continue };
             let record = trim_record(&framer.bytes()[start..end], position);
@@ -117,6 +119,8 @@ impl Predecoder {
             let parser = state.parser.take();
             let details = take(&mut state.details);
             let has_broken_json = take(&mut state.has_broken_json);
+            // There is no update if the record refers to earlier lines, as
+            // `last message repeated 5 times` does. Only the decoder knows those.
             if let Some(history) = take(&mut state.history).into_update()
                 && let Ok(parsed @ Parsed::Event(..)) = parsed
                 && format == previous_format

@@ -22,6 +22,7 @@ pub struct TimeSettings {
 impl TimeSettings {
     /// Returns the options with which another process decodes the batch to the same times.
     pub fn options(&self, configured: &DecoderOptions) -> DecoderOptions {
+        // With `not_after`, each date finds its own year, so the configured year still applies.
         DecoderOptions {
             reference_year: configured.not_after.map_or(self.year, |_| configured.reference_year),
             utc_offset_seconds: self.utc_offset_seconds,
@@ -50,6 +51,7 @@ pub(super) struct Alignment {
     open: TimeSettings,
     /// The last batch returned.
     closed: TimeSettings,
+    /// The number of tables so far whose date order is known.
     tables: u64,
 }
 

@@ -24,7 +24,8 @@ const MAX_CACHED_SCHEMAS: usize = 128;
 const MAX_SEPARATE_REJECTIONS: usize = 1_000;
 const MAX_JOINED_BYTES: usize = 16 << 10;
 
-/// No batch limits the repeats, so an event is noted only up to this multiple of its record's size.
+/// Repeated records do not count towards the size of a batch. To bound their memory, the event of
+/// one is kept only up to this multiple of the record's size.
 const MAX_REPEAT_EXPANSION: usize = 32;
 
 /// One or more records that are not analyzed.
@@ -80,7 +81,7 @@ impl RecordNotes {
     }
 }
 
-/// A storage format, as JSON.
+/// The format and the header with which a raw record is parsed again. Archives store it as JSON.
 #[derive(Debug, Serialize, Deserialize)]
 struct Schema {
     format: Format,
@@ -156,7 +157,7 @@ impl Decoder {
         let rejected = notes.rejected.extract_if(.., |record| record.offset < end).collect();
 
         let schemas = notes.schemas.clone();
-        // A deferred event may still need the last two.
+        // The decoder may hold an event back for its next batch, which may need the last two.
         notes.schemas.drain(..schemas.len().saturating_sub(2));
         let tables = notes.tables.clone();
         notes.tables.drain(..tables.len().saturating_sub(2));
@@ -202,10 +203,12 @@ impl Decoder {
         let parser = self.declared.parser.as_deref();
         let is_added =
             self.options.parsers.added().iter().any(|added| Some(added.name()) == parser);
+        // A `Reparser` has only the built-in parsers, and a redacted record is not the original.
         if is_added || self.declared.details.redacted.is_some() {
             return None;
         }
 
+        // The first byte confirms that the record itself is in the source's format.
         let header = match (format, raw.first()?) {
             (Format::ZeekTsv, first) if parser.is_none() && first.is_ascii_graphic() => {
                 Some(match &self.layouts {
@@ -215,7 +218,8 @@ impl Decoder {
             }
             (Format::ZeekJson | Format::SuricataEve | Format::Ocsf | Format::Windows, b'{') => None,
             (Format::Windows, b'<') if parser.is_none() => None,
-            // An envelope may hold a line that depends on the lines before it.
+            // These products in generic JSON are syslog or Zeek lines in a shipper's envelope,
+            // which may depend on the lines before them.
             (Format::Ndjson, b'{') if !matches!(&*event.origin.product, "linux" | "zeek") => None,
             _ => return None,
         };

@@ -91,6 +91,7 @@ pub(crate) fn read(record: &[u8], ctx: &ParseContext<'_>) -> Result<Parsed, Erro
 /// A system call whose remaining records may follow on separate lines.
 #[derive(Debug)]
 pub(crate) struct PendingSyscall {
+    /// The host, node and audit ID, which together identify the event.
     event: String,
     fields: Vec<(String, String)>,
 }
@@ -165,6 +166,8 @@ impl<'a> RecordHeader<'a> {
         }
     }
 
+    /// Parses `node=web1 type=SYSCALL msg=audit(1767600000.123:45): ..`, where the node is
+    /// optional. The ID in parentheses is a time and a serial number.
     fn parse(line: &'a str, options: &DecoderOptions) -> Option<Self> {
         let (node, rest) = match line.strip_prefix("node=") {
             Some(rest) => rest.split_once(' ')?,
@@ -176,6 +179,7 @@ impl<'a> RecordHeader<'a> {
         let (timestamp, _) = id.rsplit_once(':')?;
 
         let time = time::decimal(timestamp).or_else(|| parse_ausearch_time(timestamp, options));
+        // Only `ausearch -i` puts a space before the colon.
         let interpreted = rest.starts_with(" :");
         let rest = rest.trim_start_matches([' ', ':']);
         let known = TYPES.iter().find(|(number, _)| *number == kind);
@@ -214,9 +218,11 @@ impl<'a> AuditEventBuilder<'a> {
                 decode_value(value, is_execve || fields::is_text(name))
             };
             match name {
+                // These stand for a missing value, but are literal as a program's argument.
                 _ if matches!(value.as_ref(), "" | "?" | "(null)" | "(none)") && !is_execve => {}
                 "name" if kind == "PATH" => path.name = value,
                 "nametype" if kind == "PATH" => path.kind = value,
+                // The other fields of a path, such as its inode and mode, are dropped.
                 _ if kind == "PATH" => {}
                 _ if is_execve && is_argument(name) => self.add_argument(name, &value),
                 "saddr" => self.set_peer(&value),
@@ -228,6 +234,7 @@ impl<'a> AuditEventBuilder<'a> {
         }
 
         // Enriched logs append the resolved names of numeric fields after a separator.
+        // They are not interpreted, not arguments, and never in hex.
         for (name, value) in fields(names, false, false) {
             if matches!(name, "AUID" | "UID" | "EUID" | "SYSCALL" | "ID") && kind != "PATH" {
                 self.add_field(name, decode_value(value, false));

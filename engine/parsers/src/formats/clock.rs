@@ -36,7 +36,9 @@ pub(crate) struct LocalClock {
     offset: i32,
     /// The configured year.
     year: i16,
+    /// The time of the previous record.
     previous: Option<i64>,
+    /// The time of the previous syslog record, from which the turn of a year is detected.
     previous_syslog: Option<i64>,
     /// The start of the hour that was repeated, by the configured offset, while later times are
     /// shifted. Used only if the zone is unknown.
@@ -67,6 +69,7 @@ impl LocalClock {
         options: &mut DecoderOptions,
         mut reparse: impl FnMut(&DecoderOptions) -> Option<Timestamp>,
     ) {
+        // With `not_after`, the format chooses the year of each date itself.
         if is_syslog && options.not_after.is_none() {
             if let Some(year) = self.next_year(time.secs(), options.reference_year) {
                 let before = std::mem::replace(&mut options.reference_year, year);
@@ -105,7 +108,7 @@ impl LocalClock {
         match (time - self.previous_syslog?) / DAY {
             // A step back of half a year or more is the turn of the year.
             -366..=-183 => year.checked_add(1),
-            // A late line from December.
+            // A late line from December, after the turn of the year, seems eleven months ahead.
             334..=366 if year > self.year => Some(year - 1),
             _ => None,
         }
@@ -124,10 +127,13 @@ impl LocalClock {
         Some(offset.seconds())
     }
 
-    /// Returns whether a time in a repeated hour would be too early as part of its first pass.
+    /// Returns whether a local time that occurs twice, when clocks go back, means its second
+    /// occurrence. `first_pass` is the instant of its first.
     fn is_second_pass(&self, first_pass: i64, now: Timestamp) -> bool {
         match self.previous {
+            // The first occurrence would be a step back from the previous record.
             Some(previous) => (1..DAY).contains(&(previous - JITTER - first_pass)),
+            // At the start of a live source, the occurrence that is closer to now applies.
             None => (1..HOUR).contains(&(now.secs() - HOUR / 2 - first_pass)),
         }
     }
@@ -148,11 +154,13 @@ impl LocalClock {
         match self.repeated_hour {
             // A late line from the first pass.
             Some(start) if (start..start + HOUR).contains(&time) && step_back <= JITTER => {}
+            // Unshifted, the record would precede the previous one, so the clock has gone back.
             Some(start) if time >= start && (1..HOUR + MIN_STEP_BACK).contains(&step_back) => {
                 return self.offset.saturating_sub(HOUR as i32);
             }
             // After a pause of an hour, times are in order without the shift.
             _ if step_back <= 0 => self.repeated_hour = None,
+            // No clock change explains this step back.
             _ => {
                 self.repeated_hour = None;
                 self.unsorted = UNSORTED_RECORDS;
@@ -171,6 +179,8 @@ impl LocalClock {
         }
 
         let end = civil(local + HOUR)?;
+        // Clocks go back early on a Sunday: the last of October in Europe, and at the start of
+        // November in North America and of April in the southern hemisphere.
         let is_season = matches!((end.month(), end.day()), (10, 25..) | (4 | 11, ..=8));
         (is_season && end.weekday() == Weekday::Sunday && end.hour() <= 4).then_some(start)
     }

@@ -105,6 +105,7 @@ fn is_totals_line(line: &str, header: &Header) -> bool {
 
 fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Parsed, Error> {
     let table = &header.table;
+    // A JSON record could have as many commas as a row.
     if text.starts_with('{') {
         return Err(Error::Columns { found: 1, expected: table.names.len() });
     }
@@ -121,7 +122,8 @@ fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Pa
         let value = || table.normalize_decimal(cell);
         match *kind {
             ColumnKind::Slot(Slot::Extra) => draft.add_extra(name, infer_value(cell)),
-            // A state is also a hint, and a duration may have a thousands separator.
+            // The guard assigns the cell if it can. A state and a duration skip this fast path: the
+            // state must reach `hints`, and a duration may have a thousands separator.
             ColumnKind::Slot(slot)
                 if !matches!(slot, Slot::ConnState | Slot::Duration)
                     && zeek::assign_fast(&mut draft, slot, cell) => {}
@@ -160,6 +162,7 @@ fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Pa
 /// Puts the row's date in front of a cell that holds only a time of day.
 fn with_date(cell: &str, cells: &[Cow<'_, str>], header: &Header) -> Option<String> {
     let date_column = header.date_column?;
+    // A time of day is `9:30` or `09:30`, or a spreadsheet's fraction of a day such as `0.39`.
     let is_clock = cell.find(':').is_some_and(|at| at < 3)
         || (header.table.has_day_numbers && cell.starts_with('0'));
     is_clock.then(|| format!("{} {cell}", cells[date_column]))
@@ -253,6 +256,7 @@ impl FlowHints {
         if let (None, Some(start), Some(end)) = (flow.duration, start, self.end) {
             flow.duration = Some(end.since(start)).filter(|secs| *secs >= 0.0);
         }
+        // `bytes` is the total of both directions.
         match (self.state.bytes, flow.orig_ip_bytes) {
             (Some(0), None) => {
                 flow.orig_bytes = Some(0);
@@ -264,6 +268,7 @@ impl FlowHints {
             _ => {}
         }
 
+        // A NetFlow record usually describes one direction, so 0 does not prove that no reply came.
         if netflow && flow.resp_packets == Some(0) {
             flow.resp_packets = None;
             flow.resp_ip_bytes = None;

@@ -31,7 +31,8 @@ pub(crate) struct ParserState {
     pub(crate) history: History,
     /// The current table's header, and whether any parser reads such a table.
     table: Option<(Arc<Header>, bool)>,
-    /// Stays empty if a parser can take precedence over the Zeek format.
+    /// The cache of the fast path for Zeek's JSON. It stays empty if a user has added a JSON
+    /// parser, which must see each record first.
     pub(crate) zeek_layout: super::zeek_json::Layout,
     pub(crate) generic_names: crate::common::ResolvedNames,
 }
@@ -78,6 +79,7 @@ fn split<'a>(text: &'a str, options: &DecoderOptions) -> Line<'a> {
     let tag_start = program.and_then(|_| text.strip_suffix(header.message)?.rfind(header.program));
     let tagged_message = tag_start.map(|at| &text[at..]);
 
+    // The word after the time may instead start the message, as `src=x` or `INFO` does.
     let is_host = |name: &&str| {
         !matches!(*name, "" | "-")
             && !name.contains(['=', '|', ',', '%'])
@@ -108,15 +110,18 @@ pub(crate) fn read_line(text: &str, ctx: &mut ParseContext<'_>) -> Option<Result
     }
 
     let mut line = split(text, options);
-    // Such a line comes back without its header, unless an added parser reads all of it.
+    // The header of a container runtime or an export wraps a whole record. The syslog format
+    // removes it and offers the record again, so only added parsers see the wrapped line.
     let candidates = if line.is_enveloped { candidates.only_added() } else { candidates };
 
     let envelope = ctx.envelope.clone();
+    // From here on, the flag means that the time is not the line's own.
     line.is_enveloped |= line.time.is_none();
     line.host = line.host.or(envelope.host.as_deref());
     line.program = line.program.or(envelope.program.as_deref());
     line.time = line.time.or(envelope.time);
 
+    // Parsers read the message inside `message repeated 5 times: [ .. ]`.
     let repeated = line.message.and_then(|message| auth_message::repeated(message.trim()));
     if let Some((_, message)) = repeated {
         line = Line {
@@ -195,6 +200,7 @@ pub(crate) fn read_row(record: &[u8], ctx: &mut ParseContext<'_>) -> Option<Resu
 fn row_field(name: &str, cell: &str, options: &DecoderOptions) -> (Text, Value) {
     let Some(name) = name.strip_suffix(" [UTC]") else { return (name.into(), cell.into()) };
 
+    // A 12-hour clock is taken for the US locale. The column is in UTC, so the offset is 0.
     let by_clock = (cell.ends_with("AM") || cell.ends_with("PM")).then_some(DateOrder::MonthFirst);
     let time = match dates::read(&cell.replace(',', ""), 0, options.date_order.or(by_clock)) {
         Some(ParsedDate::At(time)) => jiff::Timestamp::from_microsecond(time.micros()).ok(),

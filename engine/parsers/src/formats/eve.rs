@@ -42,6 +42,7 @@ pub(crate) fn read(fields: Fields) -> Result<Parsed, Error> {
     let mut record = FieldExtractor::new(fields);
     let event_type = record.text("event_type").unwrap_or_default();
     let mut draft = EventDraft::new(Body::Generic);
+    // EVE times state their offset. Without one, they are taken as UTC, at offset 0.
     draft.time = record.take("timestamp").map(|value| value.time(0)).transpose()?;
     draft.uid = record.text("flow_id");
     draft.src_host = record.take("src_ip").and_then(|value| value.host());
@@ -76,6 +77,7 @@ pub(crate) fn read(fields: Fields) -> Result<Parsed, Error> {
 /// Returns whether the record's endpoints describe a packet sent to the client and must be swapped.
 /// This applies to alerts on responses, and to DNS responses since Suricata 8.
 fn is_response(event_type: &str, record: &FieldExtractor, draft: &EventDraft) -> bool {
+    /// The ports of DNS, mDNS and LLMNR.
     const NAME_SERVERS: [Option<u16>; 3] = [Some(53), Some(5353), Some(5355)];
     match event_type {
         "dns" => NAME_SERVERS.contains(&draft.src_port) && !NAME_SERVERS.contains(&draft.dst_port),
@@ -149,6 +151,7 @@ fn conn_state(flow: &Flow, record: &FieldExtractor) -> ConnState {
     }
 
     let flags = |name| u8::from_str_radix(record.peek_str(name), 16).unwrap_or(0);
+    // `ts` means to the server, and `tc` to the client.
     let client = flags("tcp.tcp_flags_ts");
     let server = flags("tcp.tcp_flags_tc");
     let tcp = record.peek_str("tcp.state");
@@ -156,6 +159,8 @@ fn conn_state(flow: &Flow, record: &FieldExtractor) -> ConnState {
         "new" if to_client == 0 => ConnState::S0,
         "new" if server & RST != 0 => ConnState::REJ,
         "new" if tcp == "syn_recv" => ConnState::S1,
+        // The server reset without ever sending a SYN, and the client sent no more than a SYN and
+        // its retries would take.
         "closed" if server & RST != 0 && server & SYN == 0 && to_server <= 3 => ConnState::REJ,
         "closed" if server & RST != 0 => ConnState::RSTR,
         "closed" if client & RST != 0 => ConnState::RSTO,

@@ -84,8 +84,8 @@ impl<'r> ParseContext<'r> {
         Self { headers, layouts, declared, options, envelope: Envelope::default() }
     }
 
-    /// Such a parser gets the first look at the members of every record, which rules out the fast
-    /// paths.
+    /// Returns whether a user has added a parser for JSON. Such a parser gets the first look at the
+    /// members of every record, which rules out the fast paths.
     fn has_added_json_parser(&self) -> bool {
         self.options.parsers.added().iter().any(Parser::is_json)
     }
@@ -135,6 +135,7 @@ impl Format {
             Self::ZeekTsv => zeek_tsv::sniff(record, headers.zeek.as_deref()),
             Self::Csv => csv::sniff(record, headers.csv.as_deref()),
             Self::Syslog => syslog::sniff(record, options),
+            // Auditd and Windows also come as JSON, which the last arm handles.
             Self::Auditd if !record.starts_with(b"{") => auditd::sniff(record),
             Self::Windows if record.starts_with(b"<") => windows::sniffs_xml(record),
             _ => parse_members(record).is_ok_and(|fields| self.claims(&fields)),
@@ -187,6 +188,7 @@ impl Format {
     /// format needs the nested objects to recognize or read it.
     fn parse_flattened(self, record: &[u8]) -> Option<Fields> {
         let text = str::from_utf8(record).ok()?;
+        // The object that Watchfire adds to its own OCSF output is read in its nested form.
         let has_extension = self == Self::Ocsf && text.contains(crate::emit::EXTENSION_KEY);
         if has_extension {
             return None;

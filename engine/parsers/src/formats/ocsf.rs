@@ -85,6 +85,7 @@ fn take_extension(fields: &mut Fields) -> Option<WatchfireExtension> {
     let (_, Value::Map(mut extra)) = fields.remove(index) else { return None };
     let Value::Map(mut extension) = remove(&mut extra, EXTENSION_KEY)? else { return None };
 
+    // `emit` moves a field here if it has the extension's own name.
     if let Some(value) = remove(&mut extension, "same_name") {
         extra.push((EXTENSION_KEY.into(), value));
     }
@@ -226,6 +227,7 @@ fn flow(record: &mut FieldExtractor, extension: &mut FieldExtractor) -> Result<F
         Protocol::Other => Protocol::parse(record.peek_str("connection_info.protocol_name")),
         known => known,
     };
+    // Here and below, a value that is not understood is left to become an untyped field.
     if protocol != Protocol::Other {
         record.take("connection_info.protocol_num");
         record.take("connection_info.protocol_name");
@@ -315,6 +317,7 @@ fn http(record: &mut FieldExtractor) -> Result<Http, Error> {
         uri,
         referrer: record.text("http_request.referrer"),
         user_agent: record.text("http_request.user_agent"),
+        // A status code has the same 16 bits as a port.
         status: record.port("http_response.code")?,
         request_bytes: record.count("http_request.length")?,
         response_bytes: record.count("http_response.length")?,

@@ -125,6 +125,8 @@ pub(crate) fn read_undated(
 /// Parses a line with a header. Its message may be a whole record of another format.
 fn read_text(text: &str, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
     let mut line = split(text, ctx.options)?;
+    // RFC 5424 allows `-` for the time. Otherwise, a time that differs from the envelope's may have
+    // been read in the wrong zone or year.
     if line.has_nil_time {
         line.time = Some(ctx.envelope.time.ok_or(Error::NoTime)?);
     } else if let (Some(assumed), Some(envelope)) = (line.time, ctx.envelope.time)
@@ -134,6 +136,7 @@ fn read_text(text: &str, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
     }
 
     let inner = line.message.trim_start();
+    // These indicate JSON, JSON behind `@cee:`, Windows XML, and a Zeek row.
     let may_be_record = inner.starts_with(['{', '@', '<']) || inner.contains('\t');
     if (line.is_envelope || may_be_record)
         && let Some(envelope) = as_envelope(&line).within(&ctx.envelope)
@@ -166,6 +169,7 @@ fn time_by_envelope(
 ) -> Option<Timestamp> {
     const HOUR: i32 = 3_600;
 
+    // No zone is a day ahead of UTC, so this bounds the line's local time.
     let latest = envelope.plus_secs(f64::from(24 * HOUR));
     let year = jiff::Timestamp::from_microsecond(latest.micros()).ok()?;
     let reference_year = jiff::tz::Offset::UTC.to_datetime(year).year();
@@ -206,6 +210,7 @@ fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result
     let mut draft = EventDraft::new(Body::Generic);
     draft.time = Some(line.time.ok_or_else(|| Error::Time(crate::error::abbreviate(text)))?);
     draft.dst_host = non_nil(line.host).or(ctx.envelope.host.as_deref()).map(Host::parse);
+    // This counts the typed fields: the time, the host and any program.
     draft.typed = 2 + u32::from(!program.is_empty());
 
     let auth = read_logon(&line, &mut program, &mut ctx.declared.history);
@@ -259,6 +264,7 @@ fn set_authentication(draft: &mut EventDraft, auth: AuthMessage) {
     draft.user = auth.user;
     draft.src_host = auth.host;
     draft.src_port = auth.port;
+    // The logon itself counts as two typed fields.
     draft.typed += 2 + u32::from(draft.user.is_some()) + u32::from(draft.src_host.is_some());
     draft.body = Body::Authentication(Box::new(Authentication {
         activity: auth.activity,

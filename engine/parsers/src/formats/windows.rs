@@ -54,10 +54,11 @@ enum Shape {
 /// Whether the data of a record has its field names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Naming {
-    /// It has, and positions mean nothing because empty values are omitted.
+    /// The data is named. Positions mean nothing, because empty values are omitted.
     Named,
-    /// It has not, even if the record has no list of values.
+    /// The exporter wrote no names, so they must come from a list of values or the message.
     Unnamed,
+    /// The exporter may write either, so the record's fields decide.
     Unknown,
 }
 
@@ -69,6 +70,7 @@ pub(crate) fn claims(fields: &Fields) -> bool {
 fn shape(fields: &Fields) -> Option<Shape> {
     // The spelling of the event's ID suggests a shape, which other members must confirm.
     let mut by_id = None;
+    // A marker is a member that names the channel, the provider or the computer.
     let mut has_marker = false;
     let mut has_log = false;
     let mut has_time = false;
@@ -122,6 +124,7 @@ fn shape(fields: &Fields) -> Option<Shape> {
             has_any(["channel", "log_name"]) && has_any(["computer", "computer_name"])
         }
         Shape::EvtxECmd => has_marker && has_time,
+        // Only PowerShell remains, whose `Id` is also common in other logs.
         _ => has_log && (has_time || (has_marker && json::has(fields, "LogName"))),
     };
     is_confirmed.then_some(shape)
@@ -232,7 +235,8 @@ fn room_for(fields: &Fields) -> Fields {
 
 /// Parses a document of Winlogbeat, Elastic Agent or Wazuh.
 fn read_shipped(mut fields: Fields, shape: Shape) -> Result<Parsed, Error> {
-    // The original, where it is preserved, has lost nothing to a module.
+    // Prefer the original XML if it is preserved, because the shipper's modules move and drop
+    // fields.
     if let Some(Value::Text(original)) = lookup(&fields, "event.original")
         && sniffs_xml(original.as_bytes())
         && let Ok(parsed) = read_xml(original.as_bytes())
@@ -277,6 +281,9 @@ fn event_id(flat: &Fields) -> Option<u64> {
 }
 
 /// Builds an event from flat fields with the event log's names.
+///
+/// `utc_offset` is in seconds, and applies only to NXLog's `EventTime`. Callers for other exporters
+/// pass 0.
 fn build_event(mut flat: Fields, naming: Naming, utc_offset: i32) -> Result<Parsed, Error> {
     names::restore_security_channel(&mut flat);
     if naming != Naming::Named {

@@ -61,6 +61,7 @@ impl Envelope {
 
     /// Adds the envelope's time and host to `fields` if they lack them.
     fn fill_missing(&self, fields: &mut Fields) {
+        /// `Event` is a nested Windows event, which has its time and its host inside.
         const TIME_KEYS: [&str; 9] = [
             "timestamp",
             "@timestamp",
@@ -79,6 +80,7 @@ impl Envelope {
             fields.push(("@timestamp".into(), Value::Float(time.micros() as f64 / 1e6)));
         }
 
+        // `id.orig_h` and `event_type` mark Zeek and Suricata, which name their own endpoints.
         let host_keys = ["host", "host.name", "Computer", "Event", "id.orig_h", "event_type"];
         if let Some(host) = &self.host
             && !host_keys.iter().any(|name| json::has(fields, name))
@@ -204,6 +206,9 @@ pub(crate) fn unwrap_row(row: Parsed, ctx: &mut ParseContext<'_>) -> Result<Pars
 }
 
 /// Returns the record in an EventBridge event, or in the output of Wazuh or its cloud modules.
+///
+/// EventBridge has it in `detail`, and Wazuh in `data`. A cloud module nests it under its own name,
+/// as in `{"integration": "aws", "aws": {..}}`.
 fn forwarded_object(fields: &Fields) -> Option<&Fields> {
     if json::has(fields, "detail-type") {
         return json::get_map(fields, "detail");
@@ -237,12 +242,14 @@ pub(crate) fn read(
     read_text(text, envelope, ctx).filter(|parsed| parsed.is_ok() || ctx.declared.parser.is_some())
 }
 
+/// Like `read`, but also returns the error of a rejected Windows event.
 fn read_text(
     text: &str,
     envelope: Envelope,
     ctx: &mut ParseContext<'_>,
 ) -> Option<Result<Parsed, Error>> {
     let text = strip_colors(text.trim_end());
+    // `@cee:` announces JSON in a syslog message.
     let json = text.strip_prefix("@cee:").unwrap_or(&text).trim_start();
     if json.starts_with('{') {
         let Ok(fields) = json::parse(json) else {

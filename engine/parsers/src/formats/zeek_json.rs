@@ -13,7 +13,8 @@ use crate::zeek_slots::{Slot, ZeekLog, field_slot};
 use domain::Text;
 use domain::event::Value;
 
-/// The most names in a [`Layout`]. Zeek's widest logs have about forty.
+/// The most names in a [`Layout`], which tracks them in the bits of a `u64`. Zeek's widest logs
+/// have about forty.
 const MAX_LAYOUT_NAMES: usize = u64::BITS as usize;
 const MAX_LAYOUT_NAME_BYTES: usize = 256;
 
@@ -77,7 +78,8 @@ impl Layout {
     pub(crate) fn learn(&mut self, fields: &Fields) {
         let log = ZeekLog::from_path(path(fields));
         if self.log.replace(log) != Some(log) {
-            // Where logs alternate, any layout would be learned in vain.
+            // Learning starts with the second record in a row of one log. If logs alternate, each
+            // layout would be discarded before it is used.
             return self.names.clear();
         }
         if log == ZeekLog::Other {
@@ -86,6 +88,7 @@ impl Layout {
 
         let is_plain =
             |name: &str| name.len() <= MAX_LAYOUT_NAME_BYTES && !json::needs_escapes(name);
+        // Merge the names in order: a new one goes right after the record's previous name.
         let mut next = 0;
         for (name, _) in fields {
             match self.names[next..].iter().position(|(known, _)| **known == **name) {
@@ -103,6 +106,7 @@ impl Layout {
     /// afterwards. Returns `None` for a record that does not have this layout.
     pub(crate) fn read(&self, record: &[u8]) -> Option<Parsed> {
         let log = self.log.filter(|_| !self.names.is_empty())?;
+        // A record of this length cannot exceed the limit on names, which is not checked here.
         let text =
             std::str::from_utf8(record).ok().filter(|text| text.len() <= MAX_JSON_NAME_BYTES)?;
         let mut object = Reader::new(text);
@@ -145,7 +149,8 @@ impl Layout {
         let path = declared_path.as_ref().and_then(Value::as_str).filter(|path| !path.is_empty());
         let path = path.unwrap_or_else(|| zeek::path_by_keys(has));
 
-        // With its time, a record of a typed log is one that this format claims.
+        // `claims` need not be called: it accepts any record of a typed log that has a time, and
+        // `finish` fails without one.
         if ZeekLog::from_path(path) != log || !object.is_complete() {
             return None;
         }

@@ -38,6 +38,7 @@ struct Declarations {
     path: Text,
     names: Vec<Text>,
     types: Vec<Text>,
+    /// Whether the source had no header, so that the columns are those of Zeek's default conn log.
     assumed: bool,
 }
 
@@ -82,6 +83,7 @@ struct ColumnTable {
 struct Column {
     name: Text,
     slot: Slot,
+    /// Whether the type is a collection, such as `set[string]` or `vector[count]`.
     is_set: bool,
     kind: ValueType,
 }
@@ -190,6 +192,7 @@ pub(crate) fn sniff(line: &[u8], header: Option<&Header>) -> bool {
         let row = line.strip_suffix(&[header.declared.separator]).unwrap_or(line);
         let cells = memchr_iter(header.declared.separator, row).count() + 1;
         let width = header.declared.names.len();
+        // A final separator may either end the row or precede an empty last cell.
         if width > 1 && (cells == width || (row.len() < line.len() && cells + 1 == width)) {
             return true;
         }
@@ -273,6 +276,7 @@ fn apply_directive(word: &[u8], text: &str, state: &mut Option<Arc<Header>>) -> 
     }
 
     let default_header = || Arc::new(Header::from(Declarations::default()));
+    // A real directive replaces an assumed header instead of amending it.
     if state.as_ref().is_none_or(|header| header.declared.assumed) {
         *state = None;
     }
@@ -303,6 +307,7 @@ fn declare(declared: &mut Declarations, word: &[u8], rest: &str) -> Result<(), E
         b"#types" => {
             declared.types = rest.split(separator).take(MAX_COLUMNS).map(Text::from).collect()
         }
+        // Only `#fields` remains. Its types follow on the next line.
         _ => {
             let names: Vec<Text> =
                 rest.split(separator).take(MAX_COLUMNS + 1).map(Text::from).collect();
@@ -334,6 +339,7 @@ fn parse_row(text: &str, header: &Header) -> Result<Parsed, Error> {
     let has_escapes = memchr(b'\\', line).is_some();
 
     let mut draft = log.draft();
+    // Trailing spaces are padding, unless they separate cells.
     let text = if declared.separator == b' ' { text } else { text.trim_end_matches(' ') };
     let text = take_labels(text, trailing, unset, &mut draft)?;
     let line = text.as_bytes();

@@ -16,6 +16,7 @@ struct LineHeader<'a> {
     event_id: &'a [u8],
 }
 
+/// Parses `node=web1 type=SYSCALL msg=audit(1767600000.123:45)`, where the node is optional.
 fn parse_header(line: &[u8]) -> Option<LineHeader<'_>> {
     let line = &line[..line.len().min(MAX_HEADER_BYTES)];
     let (node, rest) = match line.strip_prefix(b"node=") {
@@ -32,6 +33,7 @@ fn parse_header(line: &[u8]) -> Option<LineHeader<'_>> {
 /// Returns whether more lines of the same event may follow `line`.
 pub(super) fn starts_event(line: &[u8]) -> bool {
     const KINDS: [&[u8]; 6] = [b"SYSCALL", b"PROCTITLE", b"EXECVE", b"CWD", b"PATH", b"SOCKADDR"];
+    // The first letter of `type=` or `node=` rules out most other lines cheaply.
     matches!(line.first(), Some(b't' | b'n'))
         && parse_header(line).is_some_and(|header| KINDS.contains(&header.kind))
 }

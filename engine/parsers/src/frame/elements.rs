@@ -1,5 +1,8 @@
 //! Scans single-line JSON arrays, as produced by exports and APIs. Each element is a record,
 //! regardless of the line's length.
+//!
+//! A *wrapper* is an object around the array, such as `{"Records":[..]}`, and its *container* is
+//! the member that holds the array.
 
 /// The members under which cloud exports store a document's records.
 #[rustfmt::skip]
@@ -92,6 +95,9 @@ impl<'a> Tokens<'a> {
     }
 
     /// Consumes the members of a wrapper up to the bracket of its records.
+    ///
+    /// Returns `Some(false)` if the object is no wrapper. `at_start` means that it is the first
+    /// record of its source.
     fn wrapper(&mut self, mut at_start: bool) -> Option<bool> {
         let mut is_page = false;
         while self.accept(b'"')? {
@@ -115,6 +121,7 @@ impl<'a> Tokens<'a> {
                 break;
             }
             is_page |= PAGE_KEYS.contains(&key);
+            // After only the members of a subscription, the container must be a distinct one.
             at_start &= is_page;
         }
         Some(false)
@@ -127,6 +134,9 @@ impl<'a> Tokens<'a> {
 
     /// Consumes a response of CrowdStrike's or Duo's API, from its first `key` up to the bracket of
     /// its records. These names are common in ordinary records, so each needs its context.
+    ///
+    /// CrowdStrike writes `{"meta":{"query_time":..},"resources":[`. Duo writes
+    /// `{"stat":"OK","response":[` or `{"response":{"authlogs":[`.
     fn api_response(&mut self, mut key: &'a [u8]) -> Option<bool> {
         let mut has_status = false;
         while self.accept(b':')? {
@@ -191,6 +201,7 @@ impl<'a> Tokens<'a> {
     /// Consumes the part of a wrapper before or after its records.
     fn wrapper_part(&mut self) -> Option<bool> {
         if self.accept(b'{')? {
+            // The text may end at the bracket, where `wrapper` would wait for the next byte.
             let is_wrapper = self.wrapper(true).unwrap_or(self.bytes.ends_with(b"["));
             let rest = self.bytes[self.at..].iter().filter(|b| !b.is_ascii_whitespace());
             // A wrapper may be empty.

@@ -69,6 +69,7 @@ const fn require(condition: bool) -> Result<(), NoPart> {
     if condition { Ok(()) } else { Err(NoPart::OtherText) }
 }
 
+/// Recognizes a tuple such as `1767600000,10.0.0.4,192.0.2.1,44931,443,T,O,A`.
 fn is_tuple(text: &[u8]) -> bool {
     let has_direction =
         || matches!(text.split(|byte| *byte == b',').nth(DIRECTION_INDEX), Some(b"I" | b"O"));
@@ -126,6 +127,8 @@ impl<'a> Scanner<'a> {
         require(matches!(self.peek()?, b'{' | b'['))?;
 
         let mut depth = 0;
+        // A tuple counts only after a member such as `flows`. An object without tuples is skipped
+        // only if a second typical member, such as `rule`, confirms that it is a flow log.
         let mut has_flows = false;
         let mut has_rules = false;
         loop {
@@ -171,13 +174,16 @@ impl<'a> Scanner<'a> {
             match self.skip_closing_token() {
                 Ok(()) => {}
                 Err(NoPart::Incomplete) => return Err(NoPart::Incomplete),
+                // The token starts the next part, so it is put back.
                 Err(NoPart::OtherText) => {
                     self.at = start;
                     return Ok(());
                 }
             }
 
-            // In a followed file, the last tuple must not wait for the next record.
+            // In a file that is still growing, the last tuple must not wait for the next record. A
+            // first line that ends with two closing brackets ends the record. Any other shows that
+            // the JSON is pretty-printed, and continues.
             if self.bytes[start] == b'\n' && !is_indented {
                 let line = self.bytes[..start].trim_ascii_end();
                 if line.ends_with(b"}}") || line.ends_with(b"]}") {

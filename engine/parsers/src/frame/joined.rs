@@ -28,7 +28,7 @@ pub(super) fn first_record_length(line: &[u8]) -> Option<usize> {
     }
 }
 
-/// Splits the length off the start of a syslog message.
+/// Splits the length off a syslog message such as `57 <38>Dec 14 ..`.
 #[inline]
 pub(crate) fn split_octet_count(bytes: &[u8]) -> Option<(usize, &[u8])> {
     let digits = bytes.iter().take(MAX_COUNT_DIGITS).take_while(|b| b.is_ascii_digit()).count();

@@ -41,6 +41,7 @@ pub(super) enum Boundary {
     Line,
 }
 
+/// Classifies the tag that `bytes` start with, ignoring any namespace prefix.
 fn tag(bytes: &[u8]) -> Tag {
     let start = match bytes {
         [] | [b'<'] => return Tag::Incomplete,
@@ -89,6 +90,7 @@ pub(super) fn boundary(bytes: &[u8], scanned: &mut usize, limit: usize, at_end: 
     let undecided = |limit: usize| {
         if at_end || bytes.len() > limit { Boundary::Line } else { Boundary::Incomplete }
     };
+    // Nothing but a byte order mark, or a part of one, has arrived.
     if BOM.starts_with(window) {
         return undecided(limit);
     }

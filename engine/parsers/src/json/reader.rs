@@ -32,7 +32,9 @@ pub(crate) struct Reader<'a> {
     stack: Fields,
     /// The names of the open objects that are flattened, each followed by a dot.
     prefix: String,
+    /// The number of members read so far, on all levels.
     members: usize,
+    /// The total length of their names, each with the names of its enclosing objects.
     name_bytes: usize,
     exceeded_limit: Option<Error>,
 }
@@ -54,7 +56,7 @@ impl<'a> Reader<'a> {
     /// Reads the whole text as an object. The error is the exceeded limit, or `None` if the text is
     /// invalid.
     pub(super) fn record(mut self, nesting: Nesting) -> Result<Fields, Option<Error>> {
-        // Formats may add a field.
+        // There is one more member than commas, and a format may add another field.
         let estimate = memchr::memchr_iter(b',', self.rest()).count() + 2;
         self.stack.reserve_exact(estimate.min(MAX_RESERVED_FIELDS));
 
@@ -197,6 +199,7 @@ impl<'a> Reader<'a> {
         }
 
         loop {
+            // Objects in lists are never flattened, so their names have no prefix.
             items.push(self.value(depth + 1, 0)?);
             if self.expect(b',').is_none() {
                 return self.expect(b']').map(|()| items);
@@ -348,6 +351,7 @@ impl<'a> Reader<'a> {
     /// Reads any scalar, or a list of scalars.
     #[inline]
     pub(crate) fn flat_value(&mut self) -> Option<Value> {
+        // `accept_name` counts no members, so any counted one is in an object inside the value.
         self.value(1, 0).filter(|value| self.members == 0 && !matches!(value, Value::Map(_)))
     }
 }

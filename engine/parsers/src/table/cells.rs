@@ -26,6 +26,7 @@ pub fn text(line: &[u8]) -> Cow<'_, str> {
 pub(crate) struct Cells<'a> {
     rest: Option<&'a str>,
     separator: char,
+    /// Whether the line has a quote anywhere. Most lines have none, and skip the unquoting.
     quoted: bool,
 }
 
@@ -81,6 +82,7 @@ fn unquote(text: &str) -> (Cow<'_, str>, &str) {
 /// for a missing or non-finite value.
 #[inline]
 pub fn is_absent(cell: &str) -> bool {
+    /// Case is ignored, so the last word matches the `\N` that databases write for null.
     const WORDS: [&str; 14] = [
         "(empty)",
         "n/a",
@@ -125,6 +127,8 @@ pub(crate) fn normalize_decimal(cell: &str, separator: u8) -> Cow<'_, str> {
 
 /// Removes the thousands separators from an integer, or returns `None` if it has none. A point or
 /// comma counts only if it is not the table's decimal mark.
+///
+/// The decimal mark is taken to be a point in comma-separated tables, and a comma in all others.
 pub(crate) fn strip_grouping(cell: &str, separator: u8) -> Option<String> {
     let mark = match cell.chars().find(|c| !c.is_ascii_digit())? {
         '.' if separator == b',' => return None,

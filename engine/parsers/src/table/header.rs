@@ -34,6 +34,7 @@ pub(crate) struct Header {
     pub(crate) fallbacks: Vec<(usize, Slot)>,
     /// The date column, if the time of day is in a separate column.
     pub(crate) date_column: Option<usize>,
+    /// Whether the search for the order of day and month has ended, even without a result.
     is_resolved: bool,
 }
 
@@ -48,6 +49,7 @@ impl From<(u8, Vec<Text>)> for Header {
 
         let order = match marker {
             Some((order, _)) => *order,
+            // CICFlowMeter always writes the day first.
             None => is_cicflowmeter(&names).then_some(DateOrder::DayFirst),
         };
         let table = Table { separator, names, order, has_day_numbers: false };
@@ -147,16 +149,19 @@ impl Header {
         let normalized: Vec<Text> = table.names.iter().map(|name| normalize(name)).collect();
         let position = |wanted: &str| normalized.iter().position(|name| name == wanted);
         let has = |name: &str| position(name).is_some();
+        // `opkt` is a column of nfdump, and `srcaddr` with `bytes` are those of AWS flow logs.
         let is_netflow = has("opkt") || (has("srcaddr") && has("bytes"));
         let counts_micros = is_cicflowmeter(&table.names);
 
         let ranked = RankedColumns::new(&table.names);
         let has_flows = ranked.is_flows();
+        // A column stays an untyped field unless the loop gives it a meaning.
         let mut columns = vec![ColumnKind::Slot(Slot::Extra); table.names.len()];
         for column in &ranked.best {
             columns[column.index] = match column.kind {
                 ColumnKind::Slot(slot) if has_flows || ranked.is_generic_slot(slot) => column.kind,
                 _ if !has_flows => continue,
+                // The number is the units per second.
                 ColumnKind::Duration(1) if counts_micros => ColumnKind::Duration(1_000_000),
                 ColumnKind::Bytes if is_netflow => ColumnKind::Slot(Slot::OrigIpBytes),
                 ColumnKind::Bytes => ColumnKind::TotalBytes,
@@ -200,7 +205,8 @@ impl Header {
         explicit: Option<DateOrder>,
     ) -> bool {
         self.table.order = explicit.or(self.table.order);
-        // A request or a run may end before the next row, which then decides after the resume.
+        // The input has ended without a row, which would contain a digit. The header stays
+        // unresolved, so that the first rows after a resume decide.
         if at_end && ahead.len() <= MAX_BLANK_BYTES && !ahead.iter().any(u8::is_ascii_digit) {
             return true;
         }

@@ -243,6 +243,8 @@ impl Table {
     }
 
     /// Detects day numbers and, if `needs_order` is set, the date order.
+    ///
+    /// The result is that of `infer_date_order`.
     pub(crate) fn inspect_dates(
         &mut self,
         column: usize,

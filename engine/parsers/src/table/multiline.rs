@@ -28,6 +28,7 @@ impl Table {
     pub(crate) fn row_extent(&self, ahead: &[u8], at_end: bool) -> RowExtent {
         let window = &ahead[..ahead.len().min(MAX_ROW_BYTES)];
         match memchr(b'\n', window) {
+            // Space-separated tables, as IIS writes them, do not quote their cells.
             Some(end) if self.separator != b' ' && has_odd_quotes(&window[..end]) => {
                 self.find_closing_quote(window, end + 1, at_end)
             }
@@ -55,6 +56,7 @@ impl Table {
                     RowExtent::Line
                 };
             }
+            // This line is a row by itself, so the open quote was a stray one.
             if memchr_iter(self.separator, next_line).count() + 1 == self.names.len() {
                 return RowExtent::Line;
             }

@@ -22,7 +22,9 @@ pub(crate) enum ColumnKind {
     TotalBytes,
     /// TCP flags, as letters or as a number.
     Flags,
+    /// A firewall's decision, such as `deny`.
     Action,
+    /// The number or ID of the row.
     Row,
 }
 

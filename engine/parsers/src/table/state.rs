@@ -3,6 +3,10 @@
 //!
 //! Uncertain cases stay `OTH`, which does not count as a failed attempt. NetFlow exporters write
 //! one record per direction, so a missing response means nothing there.
+//!
+//! The states are Zeek's: `S0` is unanswered, `SH` unanswered and closed, `REJ` refused, `S1`
+//! established, and `SF` completed. `S2` and `RSTO` were closed and reset by the source (`orig`),
+//! and `S3` and `RSTR` by the responder (`resp`).
 
 use domain::event::{ConnState, Flow, Protocol};
 
@@ -68,18 +72,21 @@ impl StateHints {
             && sent_packets.is_none_or(|packets| packets <= MAX_ATTEMPT_PACKETS);
 
         flow.state = match (flags, self.denial) {
+            // A bare ACK is no attempt to connect. Zeek's history letter `A` records it.
             (Some(ACK), _) if is_lone && flow.orig_packets.is_some() => {
                 flow.history.get_or_insert_with(|| "A".into());
                 ConnState::OTH
             }
             (_, Some(state)) => state,
-            // Within a connection, every packet after the SYN has the ACK flag.
+            // Within a connection, every packet after the SYN has the ACK flag. This packet is
+            // therefore a NULL or FIN probe, and is marked as unanswered.
             (Some(0 | FIN), _) if is_lone && flow.orig_packets == Some(1) => {
                 flow.resp_packets = Some(0);
                 ConnState::OTH
             }
             (None, _) if self.is_empty_datagram(flow) => ConnState::S0,
             (Some(SYN), _) if is_lone => ConnState::S0,
+            // Two packets with these flags are a SYN and the reset that refused it.
             (Some(flags), _) if flags & !ACK == SYN | RST && lacks_directions && is_short(2) => {
                 ConnState::REJ
             }
@@ -94,6 +101,7 @@ impl StateHints {
         const FIRST_CLIENT_PORT: u16 = 1_024;
         /// Linux and the common scanners choose source ports from here on.
         const FIRST_EPHEMERAL_PORT: u16 = 32_768;
+        /// DNS, NTP, QUIC and STUN.
         const UDP_SERVICES: [u16; 4] = [53, 123, 443, 3_478];
         const WEB_SERVICES: [u16; 2] = [80, 443];
 
@@ -104,10 +112,11 @@ impl StateHints {
         let lacks_flags = self.flags.is_none();
         match (flow.protocol, self.denial) {
             (Protocol::Udp, Some(_)) => {
+                // An empty datagram is a scanner's probe, whatever its source port.
                 let is_empty = flow.orig_ip_bytes.is_some_and(|bytes| bytes <= UDP_HEADER_BYTES);
                 UDP_SERVICES.contains(&src_port) && !is_empty
             }
-            // A scan from a web server's port must still show on the ports of services.
+            // A scanner may send from port 80 or 443, so only packets to ephemeral ports count.
             (Protocol::Tcp, Some(_)) => {
                 lacks_flags && WEB_SERVICES.contains(&src_port) && dst_port >= FIRST_EPHEMERAL_PORT
             }
@@ -261,6 +270,7 @@ fn infer(flow: &Flow, flags: Option<u8>) -> ConnState {
     let is_attempt = match flags {
         Some(flags) => flags & SYN != 0 && (flags & ACK == 0 || (sent == Some(1) && is_answered)),
         None if received.is_some() => sent == Some(1) || received == Some(0),
+        // With only one direction known, the size tells a lone SYN from a lone RST.
         None => {
             sent == Some(1) && flow.orig_ip_bytes.is_some_and(|bytes| bytes > BARE_HEADER_BYTES)
         }
@@ -281,6 +291,8 @@ fn infer(flow: &Flow, flags: Option<u8>) -> ConnState {
 }
 
 /// Returns whether a side sent payload, or `None` if that is unknown.
+///
+/// `payload` counts the bytes without headers, and `wire` with them.
 fn has_payload(packets: Option<u64>, payload: Option<u64>, wire: Option<u64>) -> Option<bool> {
     match (packets, payload, wire) {
         (Some(0), ..) => Some(false),

@@ -43,6 +43,8 @@ impl ParsedDate {
 
 /// Parses a date with an optional time of day. One without an offset is taken as `offset` seconds
 /// east of UTC.
+///
+/// Examples are `14.12.2026 09:00`, `12/14/2026 9:00 AM` and `Mon, 14 Dec 2026 09:00:00 GMT`.
 pub(crate) fn read(text: &str, offset: i32, order: Option<DateOrder>) -> Option<ParsedDate> {
     let text = text.trim();
     if let Some(inner) = text.strip_prefix("/Date(").and_then(|rest| rest.strip_suffix(")/")) {
@@ -181,6 +183,7 @@ fn month(text: &str) -> Option<i16> {
 
 /// Parses the time of day that follows a date. An empty string is midnight.
 fn parse_clock(date: Date, text: &str, offset: i32) -> Option<Timestamp> {
+    // The date may be followed by `T09:00`, `:09:00`, `, 09:00` or ` @ 09:00`.
     let text = text.trim_start_matches(['T', 't', ':', ',', '@']).trim_start_matches(['@', ' ']);
     if text.is_empty() {
         return civil(date, TimeOfDay::MIDNIGHT, offset);

@@ -40,7 +40,7 @@ const LANGUAGES: [&str; 19] = [
 
 /// Returns the number of a month from its full or abbreviated name.
 pub(crate) fn parse(name: &str) -> Option<i8> {
-    // Every line of a web server's log has one of these.
+    // The fast path for English abbreviations, which every line of a web server's log has.
     if let Some((month, _)) = (1..=12).zip(ENGLISH).find(|(_, english)| *english == name) {
         return Some(month);
     }
@@ -58,6 +58,7 @@ pub(crate) fn parse(name: &str) -> Option<i8> {
         return Some(6);
     }
 
+    // The first language in which the name fits exactly one month decides.
     LANGUAGES.iter().find_map(|language| {
         let mut months = (1..=12)
             .zip(language.split(' '))
@@ -67,8 +68,8 @@ pub(crate) fn parse(name: &str) -> Option<i8> {
     })
 }
 
-/// Returns whether `form` starts with `name`. A replacement character, left by a legacy encoding,
-/// matches any accented Latin letter.
+/// Returns whether `form` starts with `name`. A replacement character, which is left where the text
+/// was not UTF-8, matches any accented Latin letter.
 fn is_abbreviation(name: &str, form: &str) -> bool {
     let mut letters = form.chars();
     name.chars().flat_map(char::to_lowercase).all(|c| {

@@ -74,6 +74,7 @@ pub(crate) fn read(fields: Fields, ctx: &ParseContext<'_>) -> Result<Parsed, Err
     builder.peer = address.zip(port);
 
     builder.paths = paths(&flat);
+    // A file event without audit paths gets the `PATH` record of a created file.
     if builder.paths.is_empty()
         && has_any(&flat, "event.type", &["creation", "change"])
         && let Some(path) = text("file.path")
@@ -129,6 +130,7 @@ fn add_arguments(flat: &Fields, builder: &mut AuditEventBuilder<'_>) {
 
     builder.add_kind("EXECVE");
     for argument in &arguments {
+        // The name only identifies the parts of a split argument, and these are whole.
         builder.add_argument("", argument);
     }
 }

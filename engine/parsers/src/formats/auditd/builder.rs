@@ -68,6 +68,8 @@ impl<'a> AuditEventBuilder<'a> {
     }
 
     /// Adds a program argument, or a continuation of the last one.
+    ///
+    /// A long argument arrives in parts that are named `a3[0]`, `a3[1]` and so on.
     pub(super) fn add_argument(&mut self, name: &str, value: &str) {
         let continues = name.split_once('[').is_some_and(|(_, index)| index != "0]");
         match self.arguments.last_mut() {
@@ -92,8 +94,11 @@ impl<'a> AuditEventBuilder<'a> {
     }
 
     /// Returns an account's name, falling back to its number.
+    ///
+    /// The arguments are the fields that hold them, such as `UID` and `uid`.
     fn account(&self, name: &str, number: &str) -> Option<&str> {
         match self.get(name).or_else(|| self.get(number))? {
+            // An ID that was never set is -1, which is also printed as an unsigned 32-bit number.
             "" | "unset" | "4294967295" | "-1" => None,
             "0" => Some("root"),
             found => Some(found),
@@ -128,6 +133,7 @@ impl<'a> AuditEventBuilder<'a> {
 
     /// Returns whether the system call opened its file for writing.
     fn opens_for_writing(&self) -> bool {
+        // `a1` and `a2` are the second and the third argument of the call.
         let flags = match self.get("SYSCALL") {
             Some("creat" | "truncate") => return true,
             Some("open") => self.get("a1"),
@@ -173,7 +179,8 @@ impl<'a> AuditEventBuilder<'a> {
             _ => return None,
         };
 
-        // sshd logs each key and each password itself, beside PAM.
+        // sshd writes its own record for each key and password, in addition to PAM's. The method
+        // tells these records apart.
         let method = match self.get("op") {
             _ if is_login => None,
             Some("pubkey" | "pubkey_auth" | "key") => Some("publickey"),
@@ -213,6 +220,7 @@ impl<'a> AuditEventBuilder<'a> {
         draft.time = self.time.or(envelope.time);
         draft.dst_host =
             self.host.as_ref().or(envelope.host.as_ref()).map(|host| Host::parse(host.as_str()));
+        // The audit ID is the account that logged on, even after `su` or `sudo`.
         draft.user = self.account("AUID", "auid").map(Text::from).or_else(|| user.clone());
 
         if let Some(logon) = logon {
@@ -222,6 +230,7 @@ impl<'a> AuditEventBuilder<'a> {
             draft.body = Body::Authentication(Box::new(logon));
         }
 
+        // This counts the typed fields, of which the time is always present.
         draft.typed = 1 + u32::from(draft.dst_host.is_some()) + u32::from(draft.user.is_some());
         self.add_sysmon_fields(&mut draft, user);
         self.add_audit_fields(&mut draft);

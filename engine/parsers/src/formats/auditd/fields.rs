@@ -1,4 +1,7 @@
 //! Splits the text of an audit record into names and values.
+//!
+//! A record looks like `pid=7 comm="id" msg='op=login res=failed'`. An *interpreted* one comes from
+//! `ausearch -i`, which decodes the values and removes their quotes.
 
 use std::borrow::Cow;
 
@@ -80,8 +83,10 @@ pub(super) fn fields(
         let end = match after.bytes().next() {
             // A user-space message has its own fields inside single quotes.
             Some(b'\'') => 0,
+            // The title is the rest of the line, and its arguments may look like fields.
             _ if interpreted && name == "proctitle" => after.len(),
             Some(b'"') if !interpreted => after[1..].find('"').map_or(after.len(), |end| end + 2),
+            // A socket address is printed as `{ fam=inet laddr=10.0.0.1 lport=22 }`.
             Some(b'{') => after.find('}').map_or(after.len(), |end| end + 1),
             _ => unquoted_length(after, interpreted && is_execve),
         };

@@ -66,6 +66,7 @@ pub(crate) fn split_time<'a>(
 /// The maximum number of relay headers in front of a line.
 const MAX_RELAYS: u8 = 2;
 
+/// Splits a line such as `<38>Dec 14 09:00:00 web1 sshd[812]: message`, or one in RFC 5424.
 pub(crate) fn split<'a>(text: &'a str, options: &DecoderOptions) -> Result<Line<'a>, Error> {
     split_relayed(text, options, MAX_RELAYS)
 }
@@ -92,6 +93,7 @@ fn split_relayed<'a>(
     if rest.starts_with("{\"") {
         return Ok(Line { time, priority, message: rest, ..Line::default() });
     }
+    // A relay may have put only its time in front of the original header.
     if let Some(inner) = inner_line(rest, options, relays)
         && !inner.has_nil_time
     {
@@ -116,6 +118,7 @@ fn split_relayed<'a>(
         }
     }
 
+    // A relay may have put its time and its host in front of the original header.
     if let Some(inner) = inner_line(rest, options, relays) {
         let time = if inner.has_nil_time { time } else { inner.time };
         let has_nil_time = inner.has_nil_time && time.is_none();
@@ -137,6 +140,8 @@ fn inner_line<'a>(text: &'a str, options: &DecoderOptions, relays: u8) -> Option
 }
 
 /// Returns the line of a file that a shipper has sent under its own header and tag.
+///
+/// An ordinary message may also start with a time, so the inner header must have a PID.
 fn shipped_line<'a>(outer: &Line<'a>, options: &DecoderOptions, relays: u8) -> Option<Line<'a>> {
     let inner = inner_line(outer.message, options, relays)?;
     inner.pid.is_some().then(|| Line { priority: inner.priority.or(outer.priority), ..inner })
@@ -148,6 +153,7 @@ fn is_exported_record(line: &str, rest: &str, options: &DecoderOptions) -> bool 
     if !matches!(line.as_bytes().get(19..25), Some([b'.', _, _, _, b'Z', b' '])) {
         return false;
     }
+    // Such a word starts a record's fields, or a date of its own.
     let is_no_host = |word: &str| {
         word.contains(['=', '|', ',', '<', '\t'])
             || ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"].contains(&word)
@@ -198,6 +204,7 @@ fn is_level(word: &str) -> bool {
 /// Returns whether `rest` may start with a header. It checks only a few bytes, because it runs for
 /// every line.
 fn may_start_with_header(rest: &str) -> bool {
+    // The patterns are those of `<38>`, `Dec 14 ` and `2026-`.
     matches!(
         rest.as_bytes(),
         [b'<', b'0'..=b'9', ..]

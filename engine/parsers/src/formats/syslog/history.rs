@@ -6,12 +6,15 @@
 use super::LastLogon;
 use crate::formats::auditd::PendingSyscall;
 
-/// It is not checkpointed, so `last message repeated 5 times` has no referent right after a resume.
+/// The last logon and system call of a source. They are not checkpointed, so
+/// `last message repeated 5 times` has nothing to refer to right after a resume.
 #[derive(Debug, Default)]
 pub(crate) struct History {
     logon: Option<Box<LastLogon>>,
     syscall: Option<PendingSyscall>,
+    /// Whether a record has replaced `logon`, even with `None`.
     is_logon_set: bool,
+    /// Whether a record has consulted the history, and so depends on earlier lines.
     is_read: bool,
 }
 

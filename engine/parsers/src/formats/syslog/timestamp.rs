@@ -80,6 +80,7 @@ fn with_recent_year<'a>(
 /// Parses an epoch time in any unit. Shorter numbers are more likely counters.
 fn epoch(word: &str) -> Option<Timestamp> {
     let digits = word.bytes().take_while(u8::is_ascii_digit).count();
+    // These are the lengths of seconds, milliseconds, microseconds and nanoseconds.
     if matches!(digits, 10 | 13 | 16 | 19) { time::decimal(word) } else { None }
 }
 
@@ -164,6 +165,8 @@ pub(in crate::formats) fn is_log_level(word: &str) -> bool {
 }
 
 /// Returns whether `rest` has a tag after at most a host and a priority.
+///
+/// A tag is a word such as `sshd[812]:`. The daemon's note of repeats has none, but counts too.
 fn has_tag(rest: &str) -> bool {
     let mut words = rest.split(' ').take(3);
     let first = words.clone().next().unwrap_or_default().trim_matches(['[', ']', ':']);

@@ -26,6 +26,7 @@ pub(super) fn align(
     assumed: Timestamp,
     envelope: Timestamp,
 ) -> Option<Timestamp> {
+    // The start of the range is negative, so this means over two minutes after the envelope.
     let is_future = assumed.secs() > envelope.secs() - DELAY_OF_FUTURE_LINES.start();
     let allowed = if is_future { DELAY_OF_FUTURE_LINES } else { DELAY };
     let offsets = (-12..=14).map(|hours| hours * 60).chain(PARTIAL_HOURS);

@@ -30,7 +30,8 @@ fn is_process_id(name: &str) -> bool {
     matches!(name, "ProcessId" | "NewProcessId" | "CallerProcessId")
 }
 
-/// Other providers use the same names for decimal numbers.
+/// Returns whether a provider writes these fields in hexadecimal. Others use the same names for
+/// decimal numbers.
 const fn has_codes(provider: Provider) -> bool {
     matches!(provider, Provider::Security | Provider::Sysmon)
 }

@@ -149,6 +149,7 @@ pub(super) fn flatten(mut document: Fields, flat: &mut Fields) {
     } else {
         let mut winlog = members_under(&document, "winlog.");
         for part in ["event_data.", "user_data."] {
+            // Both parts are flattened alike, so both can go under `event_data`.
             let data = members_under(&winlog, part);
             winlog.retain(|(name, _)| !name.starts_with(part));
             winlog.push(("event_data".into(), Value::Map(data)));
@@ -225,6 +226,7 @@ impl Restorer<'_> {
     fn restore_security(&mut self, id: u64) {
         self.join_codes();
 
+        // The pairs of one ECS name are adjacent, so this uses only the first that applies.
         let mut last_path = "";
         for (path, name, _) in SECURITY.iter().filter(|mapping| applies(mapping, id)) {
             if std::mem::replace(&mut last_path, path) != *path {
@@ -255,8 +257,11 @@ impl Restorer<'_> {
         self.set("User", self.account());
 
         match id {
+            // The hashes of process, file deletion, clipboard and tampering events.
             1 | 23 | 24 | 25 => self.set("Hashes", self.hashes(&["process", "file"])),
+            // The hashes of loaded drivers and images, and of detected or blocked files.
             6 | 7 | 26..=29 => self.set("Hashes", self.hashes(&["file", "dll", "process"])),
+            // An alternate data stream was created.
             15 => self.set("Hash", self.hashes(&["file"])),
             13 => self.set("Details", self.registry_details()),
             3 => self.restore_connection(),

@@ -23,6 +23,7 @@ fn decode_value(value: &mut Value) {
     }
 }
 
+/// Replaces entities such as `&amp;` and `&#x41;`. An `&` that starts none is kept.
 pub(super) fn decode(text: &str) -> String {
     let mut parts = text.split('&');
     let mut plain = parts.next().unwrap_or_default().to_owned();

@@ -73,7 +73,8 @@ impl Provider {
             }
         }
 
-        // New versions of Security events append fields, whereas Sysmon also inserts them.
+        // No known version has this many values. New versions of Security events append fields, so
+        // the newest names still fit the first values. Sysmon also inserts fields.
         (self == Self::Security && !names.is_empty() && count > names.len()).then_some(names)
     }
 }

@@ -28,6 +28,7 @@ pub(super) fn fields(message: &str, provider: Provider, event_id: u64) -> Values
 
 /// Parses a title followed by `Name: value` lines.
 fn sysmon(message: &str, event_id: u64) -> Values {
+    // A single letter before a colon is a drive, as in `C:\Windows`.
     let is_name = |name: &str| {
         name.len() > 1
             && name.starts_with(|c: char| c.is_ascii_uppercase())
@@ -51,6 +52,7 @@ fn sysmon(message: &str, event_id: u64) -> Values {
     values
 }
 
+/// Parses the message of a PowerShell script block: a title line, the script, its ID and its path.
 fn script_block(message: &str) -> Option<Values> {
     let (_, rest) = message.strip_prefix("Creating Scriptblock text")?.split_once('\n')?;
     let (script, trailer) = rest.rsplit_once("\nScriptBlock ID: ")?;
@@ -59,6 +61,7 @@ fn script_block(message: &str) -> Option<Values> {
     Some(values.map(|(name, value)| (name.into(), value.trim().into())).into())
 }
 
+/// Parses the `Label: value` lines that report an installed service.
 fn service(message: &str) -> Values {
     let field = |line: &str| {
         let (label, value) = line.split_once(':')?;
@@ -114,6 +117,7 @@ fn security_name(heading: &str, label: &str, event_id: u64) -> Option<&'static s
         _ => return detail_name(label, event_id),
     };
 
+    // Logons, logoffs and process starts (4688) have other names for the target's fields.
     let is_logon = matches!(event_id, 4624 | 4625 | 4634 | 4647 | 4688);
     let names: &[&str] = match heading {
         // The subject of a logoff is the account that logs off.

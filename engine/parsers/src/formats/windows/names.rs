@@ -123,6 +123,7 @@ pub(super) fn rename_evtxecmd(fields: &mut Fields) {
         *name = Text::const_new(match name.as_str() {
             "EventId" => "EventID",
             "EventRecordId" => "EventRecordID",
+            // Without a payload, the fields below keep their names.
             _ if !has_payload => continue,
             "Payload" => "EventData",
             "ProcessId" => "Execution_ProcessID",

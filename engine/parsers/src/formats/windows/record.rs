@@ -123,6 +123,7 @@ impl Record {
     /// `utc_offset` applies to NXLog's `EventTime`, the only local time.
     pub(super) fn into_event(mut self, utc_offset: i32) -> Result<Parsed, Error> {
         let event_id = self.event_id();
+        // Exporters write the ID and the codes as text or as numbers. Rules get one form.
         if let Some(id) = event_id
             && let Some(at) = self.index(EventId)
         {
@@ -136,6 +137,7 @@ impl Record {
         let times = [SystemTime, TimeCreated, AtTimestamp, EventTime, TimeGenerated, Timestamp];
         let time_key = times.into_iter().find(|key| self.index(*key).is_some());
         let offset = if time_key == Some(EventTime) { utc_offset } else { 0 };
+        // Sysmon's `UtcTime` is the last resort. Unlike the others, it is not removed below.
         draft.time =
             self.get(time_key.unwrap_or(UtcTime)).map(|time| time.time(offset)).transpose()?;
         self.fill_user_and_endpoints(&mut draft)?;

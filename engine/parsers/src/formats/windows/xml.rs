@@ -200,6 +200,9 @@ impl<'a> Cursor<'a> {
         let mut length = 0;
         let mut is_plain = true;
 
+        // Each token adds its decoded length, in which `\r\n` is one byte. The loop also yields the
+        // number of elements left to close: none after the end tag, this one and its child after a
+        // start tag, and only this one after another token, such as a comment.
         let (end, open_elements) = loop {
             let at = self.position();
             length += match self.next()? {
@@ -258,7 +261,8 @@ fn replace_forbidden(text: &str) -> Cow<'_, str> {
         matches!(letter, '\0'..='\x1f' | '\u{fffe}' | '\u{ffff}') && !"\t\n\r".contains(letter)
     };
 
-    // Without an early exit, the loop is vectorized.
+    // U+FFFE and U+FFFF start with 0xef in UTF-8. Unlike `any`, the fold has no early exit, so it
+    // is vectorized.
     let may_have = text.bytes().fold(false, |has, byte| has | (byte < b' ') | (byte == 0xef));
     if may_have && text.contains(is_forbidden) {
         text.replace(is_forbidden, "\u{fffd}").into()

@@ -4,6 +4,7 @@
 /// short that one `memchr` call per cell would cost more than the search.
 pub(super) struct BytePositions<'a> {
     line: &'a [u8],
+    /// The byte, repeated eight times. XOR with it turns each match into a zero byte.
     pattern: u64,
     /// The matches among the eight bytes before `next`, as the high bit of each byte.
     matches: u64,
@@ -36,13 +37,15 @@ impl Iterator for BytePositions<'_> {
                 }
             };
 
-            // An exact zero-byte test: no carry crosses a byte boundary.
+            // Adding 0x7f to a byte's low seven bits sets its high bit unless they are all zero,
+            // and never carries into the next byte. After the negation, only zero bytes have it.
             let low = LOW_BITS * 0x7f;
             self.matches = !(((word & low) + low) | word | low);
             self.next += 8;
         }
 
         let at = self.next - 8 + self.matches.trailing_zeros() as usize / 8;
+        // Clears the lowest bit, which is this match.
         self.matches &= self.matches - 1;
         Some(at)
     }

@@ -45,6 +45,7 @@ impl Layouts {
         if let Some(header) = self.best_match(text) {
             return parse_row(text, header);
         }
+        // No header fits. A row that starts like Zeek's may still have the default conn columns.
         if !sniff(line, None) {
             return Err(Error::Unknown);
         }
