@@ -4,6 +4,8 @@
 //! A pattern is converted to disjunctive normal form. Each alternative is a list of values that a
 //! single event must contain. Alternatives that depend on ordering, timing or other properties are
 //! skipped with a reason, and the rest remain usable.
+//!
+//! An example is `[ipv4-addr:value = '203.0.113.9'] OR [domain-name:value = 'bad.example']`.
 
 use crate::value::IndicatorValue;
 use domain::boolean::{Connective, Expression, Grammar, Parsed, Scope};
@@ -22,7 +24,7 @@ const MAX_DEPTH: usize = 32;
 enum Term {
     /// The event must contain this value.
     Value(IndicatorValue),
-    /// A property implied by the other terms.
+    /// The type of an endpoint, such as `dst_ref.type = 'ipv4-addr'`, which its value implies.
     Implied,
     /// A file property that is redundant given the file's hash.
     FileProperty,
@@ -60,6 +62,7 @@ fn values(terms: Vec<Term>) -> Result<Vec<IndicatorValue>, String> {
         }
     }
 
+    // A file's name or size is not checked, which is safe only if a hash identifies the file.
     let has_only_hashes = values.iter().all(|value| matches!(value, IndicatorValue::File(_)));
     if values.is_empty() || (has_file_property && !has_only_hashes) {
         return Err("cannot be matched by address, domain, URL or file hash alone".into());
@@ -131,7 +134,8 @@ impl Grammar for Parser<'_, '_> {
     type Term = Alternative;
     type Error = String;
 
-    // A parenthesis may still open at the limit.
+    // The grammar limits the depth of operands. One more level lets a parenthesis open at
+    // `MAX_DEPTH`, with its operands inside.
     const MAX_DEPTH: usize = MAX_DEPTH + 1;
 
     fn too_deep() -> String {

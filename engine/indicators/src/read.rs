@@ -1,4 +1,7 @@
 //! Feed parsing: detects the format, extracts the indicators and reports skipped entries by reason.
+//!
+//! A feed is a file of indicators from a threat intelligence provider: JSON in the STIX or MISP
+//! format, a delimited table, or text with one indicator per line.
 
 mod columns;
 mod misp;
@@ -44,6 +47,7 @@ pub struct SkippedEntries {
 /// The outcome of parsing a feed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImportReport {
+    /// `STIX`, `MISP`, `table` or `text`. A list of several files may name several, with commas.
     pub format: String,
     /// Accepted indicators by kind.
     #[serde(rename = "kept")]
@@ -58,8 +62,9 @@ impl ImportReport {
         self.accepted.values().sum()
     }
 
-    /// Describes the skipped entries, with the first example for each reason. The reasons are
-    /// stored keys, so the unclear ones are reworded here.
+    /// Describes the skipped entries, with the first example for each reason. `number` formats a
+    /// count. Saved reports have the reasons as keys, so these cannot change, and are reworded here
+    /// to follow a count.
     pub fn skipped_lines(&self, number: fn(u64) -> String) -> impl Iterator<Item = String> {
         self.skipped.iter().map(move |(key, SkippedEntries { count, first })| {
             let reason = match key.as_str() {
@@ -91,6 +96,7 @@ impl ImportReport {
     }
 }
 
+/// The reasons for skipping an entry, which are keys of `ImportReport::skipped`.
 pub(crate) mod reason {
     pub const UNREADABLE: &str = "not an address, domain, URL or hash";
     pub const NOT_FOR_DETECTION: &str = "marked as not for detection";
@@ -146,6 +152,7 @@ impl Collector<'_> {
         }
     }
 
+    /// Counts a skipped entry. The first one for each reason is kept as an example.
     pub fn skip(&mut self, reason: &str, location: impl Display, text: &str) {
         if let Some(entry) = self.report.skipped.get_mut(reason) {
             entry.count += 1;
@@ -168,6 +175,8 @@ pub fn read(bytes: &[u8], emit: &mut dyn FnMut(Indicator)) -> Result<ImportRepor
     let text = text.trim_start_matches('\u{feff}');
     let trimmed = text.trim_start();
 
+    // Feeds write a dot as `[.]` so that nobody follows a name by accident. A plain list may thus
+    // start with `[.]bad.example`, which is no JSON array.
     if trimmed.starts_with(['{', '[']) && !trimmed.starts_with("[.") {
         read_json(trimmed, &mut collector)?;
     } else if let Some(columns) = columns::detect(text) {
@@ -179,6 +188,8 @@ pub fn read(bytes: &[u8], emit: &mut dyn FnMut(Indicator)) -> Result<ImportRepor
     }
 
     let report = collector.report;
+    // If every entry is unreadable, the file is not a feed. An empty feed is valid, and so is one
+    // with entries that were understood but skipped.
     if let Some(unreadable) = report.skipped.get(reason::UNREADABLE)
         && report.total() == 0
         && report.skipped.len() == 1
@@ -188,6 +199,8 @@ pub fn read(bytes: &[u8], emit: &mut dyn FnMut(Indicator)) -> Result<ImportRepor
     Ok(report)
 }
 
+/// Parses one JSON document or an array of them. `MispDocument` also has the `objects` of a STIX
+/// bundle, so one pass reads either format.
 fn read_json(text: &str, collector: &mut Collector<'_>) -> Result<(), Error> {
     let documents: Vec<misp::MispDocument> = if text.starts_with('[') {
         serde_json::from_str(text)?
@@ -201,6 +214,7 @@ fn read_json(text: &str, collector: &mut Collector<'_>) -> Result<(), Error> {
             stix::read(objects, collector);
         } else if document.is_misp() {
             collector.report.format = "MISP".into();
+            // At the top level, there is no enclosing event whose description could be inherited.
             document.read("", collector);
         } else {
             return Err(Error::Other);
@@ -231,6 +245,7 @@ fn read_lines(text: &str, collector: &mut Collector<'_>) {
         } else if !rest.is_empty()
             && let Some((range, comment)) = AddressRange::split(first, rest)
         {
+            // A range with spaces in it, such as `203.0.113.8 - 203.0.113.19`.
             collector.accept_range(location, range, &comment_metadata(comment));
         } else {
             collector.accept_text(location, first, comment_metadata(rest));
@@ -243,7 +258,7 @@ fn comment_metadata(comment: &str) -> IndicatorMetadata {
     IndicatorMetadata::new(comment.trim_start().trim_start_matches(['#', ';', '/', ' ']))
 }
 
-/// The sinkhole addresses used in hosts files.
+/// The addresses to which hosts files point a name in order to block it.
 const SINKHOLES: [&str; 4] = ["0.0.0.0", "127.0.0.1", "::", "::1"];
 
 /// Joins the non-empty parts with `: `.

@@ -24,6 +24,7 @@ const FNV_PRIME: u64 = 0x0100_0000_01b3;
 /// Length of the longest supported file hash, in hex digits.
 const HASH_DIGITS: usize = 64;
 
+/// Returns the key of the network that contains `address` and has this prefix length.
 pub(crate) fn net_key(address: IpAddr, length: u8) -> u64 {
     // The prefix length is mixed in differently for each address family, which keeps their keys
     // distinct.
@@ -55,6 +56,7 @@ pub(crate) fn for_each_domain_key(name: &[u8], mut each: impl FnMut(u64, usize))
 
 fn domain_key(name: &str) -> u64 {
     let mut whole = 0;
+    // The last suffix is the whole name.
     for_each_domain_key(name.as_bytes(), |hash, _| whole = hash);
     whole
 }
@@ -81,6 +83,7 @@ fn value_key(value: &IndicatorValue) -> u64 {
         IndicatorValue::Net(net) => net_key(net.addr(), net.prefix_len()),
         IndicatorValue::Domain(name) => domain_key(name),
         IndicatorValue::Url(host, path) => url_key(host, path),
+        // A parsed hash always has a valid length.
         IndicatorValue::File(hash) => file_key(hash).unwrap_or_default(),
     }
 }
@@ -125,6 +128,8 @@ impl IndicatorSetBuilder {
         ids.sort_unstable_by_key(|(_, index)| *index);
 
         let mut set = IndicatorSet {
+            // Four keys per 64-bit word give each two bytes. A power of two allows indexing by
+            // mask.
             filter: vec![0; (self.entries.len() / 4).next_power_of_two()],
             keys: self.entries.iter().map(|(key, _)| *key).collect(),
             metadata_ids: self.entries.iter().map(|(_, id)| *id).collect(),

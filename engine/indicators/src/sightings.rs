@@ -90,6 +90,8 @@ impl SightingKind {
         }
     }
 
+    /// Returns the ATT&CK technique: Malicious File, Ingress Tool Transfer, Valid Accounts, or else
+    /// Application Layer Protocol.
     const fn technique(self) -> Option<&'static str> {
         match self {
             Self::Executed => Some("T1204.002"),
@@ -285,6 +287,7 @@ impl Scanner<'_> {
         for (end, kind) in [(&event.src, inbound), (&event.dst, reached)] {
             match end.as_ref().map(|end| &end.host) {
                 Some(Host::Ip(address)) => self.address(kind, *address),
+                // Every listed domain has a dot.
                 Some(Host::Name(name)) if name.contains('.') => self.name(kind, name),
                 _ => {}
             }

@@ -104,7 +104,7 @@ const DEFANGED: [(&str, &str); 8] = [
     ("[/]", "/"),
 ];
 
-/// Reverses defanging, such as `hxxp` and `[.]`.
+/// Reverses defanging: feeds write `hxxp` and `[.]` so that nobody follows a link by accident.
 fn refang(text: &str) -> Cow<'_, str> {
     let mut text = Cow::Borrowed(text);
     if text.contains(['[', '(', '{']) {
@@ -257,6 +257,8 @@ impl IndicatorValue {
             }
             Self::Domain(_) => None,
             Self::Url(host, _) => {
+                // A URL is specific enough even on a resolver's address, so only a private host
+                // counts.
                 let address = Self::Net(parse_ip(host)?.into());
                 address.rejection().filter(|rejection| *rejection == Rejection::Private)
             }

@@ -16,8 +16,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// The days, entities or titles that are counted, and those that a report lists.
+/// The most distinct days, entities or titles that are counted. Further ones are left out.
 const MAX_COUNTED: usize = 100_000;
+/// The most entities or titles that a report lists.
 const MAX_LISTED: usize = 100;
 
 const MAX_EXAMPLES: usize = 3;
@@ -106,11 +107,15 @@ impl Counts {
 /// A running backtest.
 pub struct Backtest {
     rules: Arc<RuleSet>,
+    /// The IDs of the rules whose hits count.
     ids: Vec<String>,
+    /// Whether the subject is an indicator list, which needs no replay of windows or correlations.
     is_list: bool,
+    /// Whether a rule may read a `window.` field, which also counts the events that match no rule.
     needs_all_events: bool,
     sites: BTreeMap<Text, Replay>,
-    /// The archive keeps the repeated records that each site's detection has skipped.
+    /// Recognizes the records that were delivered twice, by site. Live detection skipped them, but
+    /// the archive has them.
     recent: BTreeMap<Text, RecentRecords>,
     report: BacktestReport,
     days: Counts,
@@ -150,6 +155,7 @@ impl Backtest {
             }
             BacktestSubject::Rules { files, ids } => {
                 check_size(files)?;
+                // `false` leaves out the built-in rules.
                 let (mut rules, problems) = RuleSet::load(false, files);
                 if let Some(problem) = problems.into_iter().find(|problem| !problem.loaded) {
                     return Err(QueryError(problem.reason));
@@ -207,6 +213,7 @@ impl Backtest {
                 let recent = self.recent.entry(site.clone()).or_default();
                 batch.events.retain(|event| recent.insert(event));
 
+                // `batches` has set each event's offset to the index of its row.
                 for (event, hit) in self.find_hits(&site, batch) {
                     self.count(&event, hit.title.into(), &rows[event.position.offset as usize]);
                 }

@@ -15,14 +15,15 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
-/// The size of the events in one result, and of its groups. Together they fit into a frame.
+/// The most bytes of events in one result, and below of groups. Together they fit into one message
+/// between nodes.
 const MAX_EVENT_BYTES: usize = 2 << 20;
 const MAX_SENT_GROUP_BYTES: usize = 3 << 19;
 
 /// The size of the groups that one thread counts.
 const MAX_GROUP_BYTES: usize = 8 << 20;
 
-/// The intervals of a timeline.
+/// The most intervals in a timeline.
 const MAX_INTERVALS: usize = 20_000;
 
 /// The intervals of an adaptive timeline in seconds, each a multiple of the one before.
@@ -30,6 +31,7 @@ const INTERVALS: [i64; 12] = {
     const DAY: i64 = 86_400;
     [1, 10, 60, 300, 900, 3_600, DAY / 8, DAY / 2, DAY, 7 * DAY, 28 * DAY, 364 * DAY]
 };
+/// The number of intervals beyond which an adaptive timeline changes to the next longer interval.
 const ADAPTIVE_LENGTH: i64 = 100;
 
 /// The position of an event in the results: its time, source and offset, smallest first.
@@ -47,11 +49,12 @@ pub struct Goal {
     pub after: Option<Rank>,
     /// Whether all matches are counted. Otherwise the search reads only what the page needs.
     pub is_counting: bool,
-    /// The fields of each grouping.
+    /// The fields of each grouping. Matches are counted per *group*: a combination of their values.
     pub groupings: Vec<Vec<String>>,
     /// Whether the smallest groups matter most.
     pub is_rare: bool,
-    /// The timeline's interval in seconds. `Some(None)` adapts it to the matches.
+    /// The timeline's interval in seconds. `Some(None)` adapts it to the matches, and `None` means
+    /// no timeline.
     pub timeline: Option<Option<i64>>,
     #[serde(skip)]
     pub extension: GoalExtension,
@@ -98,7 +101,7 @@ pub struct Collector {
     event_bytes: usize,
     /// The first event that did not fit. `events` has all matches before it.
     pub cutoff: Option<Rank>,
-    /// The counts of each grouping.
+    /// The counts by the index in `Goal::groupings`, and then by the values of its fields.
     pub(crate) groups: BTreeMap<usize, BTreeMap<Vec<String>, u64>>,
     group_bytes: usize,
     /// The counts by the start of the interval, in seconds.
@@ -111,7 +114,7 @@ pub struct Collector {
     pub extension: CollectorExtension,
 }
 
-/// Estimates the size of a group in bytes.
+/// Estimates the size of a group in bytes, with an allowance for each length and for the count.
 fn group_weight(values: &[String]) -> usize {
     values.iter().map(|value| value.len() + 3).sum::<usize>() + 10
 }
@@ -140,6 +143,7 @@ impl Collector {
             self.event_bytes -= replaced.weight();
         }
 
+        // One event always stays, however large, so that paging makes progress.
         while self.events.len() > goal.limit
             || (self.event_bytes > MAX_EVENT_BYTES && self.events.len() > 1)
         {
@@ -218,6 +222,7 @@ impl Collector {
             self.add_interval(goal, event.time.secs(), 1);
         }
 
+        // A file belongs to no site, so that part of the key is empty.
         let source = source_key(b"", source.as_bytes());
         let offset = event.position.offset;
         if self.wants_range(goal, TimeRange::at(event.time)) {
@@ -237,6 +242,7 @@ impl Collector {
         self.is_truncated |= other.is_truncated;
         self.extension.merge(&goal.extension, other.extension);
 
+        // `other` has dropped matches from its cutoff on. Keeping later events would leave a gap.
         if let Some(end) = other.cutoff {
             while self.events.last_key_value().is_some_and(|(rank, _)| *rank >= end) {
                 self.drop_last();
@@ -274,6 +280,7 @@ impl Collector {
     pub fn shrink(&mut self, goal: &Goal) {
         self.group_bytes = 0;
         for grouping in 0..goal.groupings.len() {
+            // Each grouping gets an equal share of the bytes.
             let end = self.group_bytes + MAX_SENT_GROUP_BYTES / goal.groupings.len();
             for (values, count) in self.take_groups(goal, grouping) {
                 if self.group_bytes + group_weight(&values) > end {

@@ -44,7 +44,7 @@ fn text_line<'a>(texts: impl Iterator<Item = &'a str>) -> String {
 
 fn line(cells: impl Iterator<Item = String>) -> String {
     let joined = cells.collect::<Vec<_>>().join(",");
-    // Readers skip an empty line.
+    // CSV readers skip an empty line, so a row of one empty cell is written as `""`.
     if joined.is_empty() { "\"\"\r\n".to_owned() } else { joined + "\r\n" }
 }
 

@@ -117,6 +117,7 @@ pub(crate) fn summary(view: &EventView<'_>) -> String {
 
 /// Returns whether a field is neither from the `System` element nor an opaque identifier.
 fn is_windows_data(name: &str) -> bool {
+    // An attribute of an element is named like `Provider_Name`.
     let element = name.split('_').next().unwrap_or(name);
     !WINDOWS_SYSTEM_ELEMENTS.contains(&element)
         && !["Binary", "Guid", "LogonId", "Sid"].iter().any(|suffix| name.ends_with(suffix))
@@ -129,6 +130,7 @@ pub(crate) fn all_fields(event: &Event) -> Fields {
         fields.insert(name.into(), vec![value.into()]);
     }
     for (name, value) in logged(event) {
+        // Queries and rules name Windows fields without their spaces.
         if event.origin.product == "windows" {
             flatten(&name.replace(' ', ""), value, &mut fields);
         } else {
@@ -136,7 +138,8 @@ pub(crate) fn all_fields(event: &Event) -> Fields {
         }
     }
 
-    // Without its untyped fields, the event cannot answer for a typed field with one of them.
+    // A view falls back to an untyped field of the same name. A copy without untyped fields shows
+    // which typed fields the event really has.
     let typed_part = Event { extra: Vec::new(), ..event.clone() };
     let windows = WindowValues::default();
     let typed_view = EventView::new(&typed_part, &windows, &[]);
@@ -156,6 +159,7 @@ pub(crate) fn all_fields(event: &Event) -> Fields {
             Some(value) => vec![value],
         };
         let texts = values.iter().filter_map(|value| Some(value.as_str()?.into_owned()));
+        // Rules call this field `host`, which in a query means either endpoint.
         let name = if field == TypedField::HttpHost { "http_host" } else { name };
         fields.insert(name.to_owned(), texts.collect());
     }

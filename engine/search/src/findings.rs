@@ -3,6 +3,9 @@
 //!
 //! A [`Query`] reads only what a cluster replicates, a finding with its filing and incident, so
 //! all nodes return the same results. Start with [`Query::parse`].
+//!
+//! A finding's *filing* holds the names by which it is searched, such as its host, accounts and
+//! files. Its *context* comes from tables of assets and locations.
 
 mod parser;
 mod values;
@@ -31,7 +34,8 @@ enum Test {
     Context(TermKind, String),
     Severity(Severity),
     Status(TriageStatus),
-    /// A user or nobody, and the findings whose incident is assigned to that user, or to anyone.
+    /// A user, and the findings of that user's incidents. `None` stands for `assignee:none`, and
+    /// comes with the findings of all incidents that have an assignee.
     Assignee(Option<String>, BTreeSet<FindingId>),
     Since(Timestamp),
     /// An inclusive range of finding IDs.
@@ -79,6 +83,7 @@ impl Candidate<'_> {
             Test::Network(field, network) => values(*field)
                 .filter_map(|value| value.address)
                 .any(|address| network.contains(&address)),
+            // An AS number must match whole, so that 645 does not find 64500.
             Test::Context(kind, text) => {
                 filing.iter().flat_map(|filing| filing.terms.of(*kind)).any(|term| {
                     if *kind == TermKind::Asn { term == text } else { contains(term, text) }
@@ -89,6 +94,8 @@ impl Candidate<'_> {
             Test::Assignee(name, inherited) => {
                 match record.triage().and_then(|triage| triage.assignee.get()?.as_ref()) {
                     Some(own) => name.as_ref().is_some_and(|name| is_user(name, own)),
+                    // The incident's assignee applies. A named user needs the finding to be in the
+                    // set, and `none` needs it to be absent.
                     None => inherited.contains(&record.id) == name.is_some(),
                 }
             }
@@ -116,6 +123,7 @@ impl Query {
                             .into_iter()
                             .flat_map(|incident| incident.findings())
                             .collect(),
+                        // The text is only a prefix of an ID.
                         Err(_) => findings_of(list, |incident| {
                             incident.id.to_string().starts_with(id.as_str())
                         }),
@@ -213,6 +221,8 @@ fn findings_of(
 }
 
 /// Returns whether `name` is the name of `user`, with or without the suffix of an OIDC user.
+///
+/// That suffix is `~` and some digits of a hash.
 pub fn is_name_of(name: &str, user: &str) -> bool {
     user == name || user.rsplit_once('~').is_some_and(|(short, _)| short == name)
 }

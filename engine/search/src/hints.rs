@@ -52,7 +52,8 @@ impl FieldCensus {
             if self.has_seen(field) {
                 continue;
             }
-            // A scan reads the key columns without examining any event.
+            // The summary and the archive's key columns always count as present. A scan reads those
+            // columns without parsing events, so it cannot observe them here.
             let is_present = field == SUMMARY
                 || KEYS.iter().any(|key| key.field == field)
                 || view.value(Field::parse(field), field).is_some();
@@ -60,6 +61,7 @@ impl FieldCensus {
             is_any_absent |= !is_present;
         }
 
+        // Names to suggest are needed only while a field is still missing.
         if is_any_absent && self.samples_by_shape.len() < MAX_SHAPES {
             let samples = self.samples_by_shape.entry(shape(view.event())).or_default();
             if *samples < SAMPLES_PER_SHAPE {

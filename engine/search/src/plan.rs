@@ -52,6 +52,8 @@ impl Search {
             site: request.site.clone(),
             is_oldest_first: request.oldest_first || is_chronological,
             after: cursor.map(|(rank, _)| rank),
+            // A summary has a timeline whose interval adapts to the matches. The page starts with a
+            // limit of 0 events, which only a plain list raises below.
             timeline: request.summary.then_some(None),
             ..Goal::page(range, 0)
         };
@@ -74,6 +76,7 @@ impl Search {
         if request.summary && stage.is_none() {
             goal.groupings = SUMMARY_FIELDS.map(|name| vec![name.to_owned()]).into();
         }
+        // Later pages skip the count, unless their result depends on all matches.
         goal.is_counting = cursor.is_none() || request.summary || goal.limit == 0;
         goal.extension.is_required = query.is_extended();
 
@@ -112,6 +115,8 @@ impl Search {
         response
     }
 
+    /// Builds the response from all matches. `missing` lists the records that could not be
+    /// searched.
     pub fn respond(
         &self,
         mut found: Collector,
@@ -126,6 +131,8 @@ impl Search {
         };
 
         if self.goal.after.is_none() {
+            // A term such as `id=7` also matches as text. If there are matches, the absence of a
+            // field `id` is no sign of a typo.
             let matched_as_text =
                 if found.matched > 0 { &self.query.optional_fields[..] } else { &[] };
             response.hints.extend(found.extension.census.hints(matched_as_text));
@@ -143,6 +150,7 @@ impl Search {
     }
 
     fn list_events(&self, found: &mut Collector, enrich: Enrich<'_>) -> SearchResponse {
+        // A cutoff means that more matches follow the page's last event.
         let last = found.cutoff.and(found.events.keys().next_back());
         let next = last.map(|rank| format_cursor(*rank, self.now));
 
@@ -166,6 +174,7 @@ impl Search {
     /// Explains why sorted events end early, if a higher limit would not give more.
     fn ranking_hint(&self, listed: usize, matched: u64) -> Option<String> {
         let ranking = self.goal.extension.ranking.as_ref()?;
+        // Fewer events than requested mean that the limit on bytes was reached, if more matched.
         let is_full = listed < ranking.limit || listed == MAX_EVENTS;
         let is_cut = is_full && (listed as u64) < self.query.selected(matched);
         is_cut.then(|| {
@@ -214,6 +223,7 @@ impl Search {
     }
 
     fn counts(&self, found: &mut Collector, grouping: usize) -> Table {
+        // The column gets the name that queries use for this field.
         let name = |field: &String| match field.as_str() {
             "http.hostname" => "http_host".to_owned(),
             _ => field.clone(),

@@ -24,6 +24,7 @@ pub struct Query {
     pub(crate) pipeline: Pipeline,
     /// The names in terms such as `id=7`, which may be text rather than a comparison.
     pub(crate) optional_fields: Vec<String>,
+    /// Whether the filter has a term with an operator, such as `EventID=4688`.
     has_comparisons: bool,
     /// The text before the first bar.
     filter: String,
@@ -54,7 +55,7 @@ pub struct Column {
 #[derive(Clone, Debug)]
 pub(crate) struct Term {
     pub(crate) field: String,
-    /// Empty, or a Sigma modifier with its bar.
+    /// Empty, or a Sigma modifier such as `|contains`.
     pub(crate) modifier: &'static str,
     /// Alternatives. Strings have Sigma's wildcards and escapes.
     pub(crate) values: Vec<Value>,
@@ -148,7 +149,7 @@ impl Query {
 const LOG_SOURCE: &str = "logsource: {product: watchfire, category: any}\ndetection:\n";
 
 impl Term {
-    /// JSON is valid YAML, which spares a YAML writer.
+    /// Writes the term as a Sigma selection. Its values are in JSON, which is valid YAML.
     fn to_sigma(&self, index: usize) -> String {
         let key = Value::from(format!("{}{}", self.field, self.modifier));
         let values = match &self.values[..] {

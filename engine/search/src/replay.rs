@@ -1,5 +1,7 @@
 //! Runs events through the stages of `detect` that rules depend on: windows, matching and
 //! correlation.
+//!
+//! A window counts the recent activity of a host or account, which rules read as `window.` fields.
 
 use detection::engine::match_rules;
 use detection::features::{CrossShardState, FeatureLimits, Featurizer};
@@ -34,8 +36,10 @@ impl Replay {
         on_event: &mut dyn FnMut(&EventView<'_>, Vec<RuleHit>),
     ) {
         let tables = rules.context.current();
-        // Without tables, the records of a test case may supply their own context.
+        // Enriching renames the logged fields that imitate those of a context table. It is skipped
+        // without tables, so that the records of a rule's test can supply such fields.
         if !tables.is_empty() {
+            // No networks are declared as internal here.
             tables.follow_proxies(&mut batch.events, &[]);
             tables.enrich(&mut batch.events);
         }
@@ -43,6 +47,7 @@ impl Replay {
         let batch = Arc::new(batch);
         let context = self.cross_shard.observe(&batch);
         let rows = (0..batch.events.len() as u32).collect();
+        // Rules need no model bundle.
         let features = self.featurizer.extract(&batch, rows, &context, None);
         let matched = match_rules(rules, &features);
 

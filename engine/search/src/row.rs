@@ -19,7 +19,8 @@ pub const TABLE_HEADER: &str = "watchfire.table_header";
 /// The parsers that a [`Restorer`] caches. A segment has one schema per log.
 const MAX_REPARSERS: usize = 64;
 
-/// A key column. It holds exactly what a rule sees in `field`.
+/// A key column: a common field that is stored beside the raw record, so that a search can test it
+/// without parsing. It holds exactly what a rule sees in `field`.
 #[derive(Clone, Copy, Debug)]
 pub struct Key {
     pub column: &'static str,
@@ -119,7 +120,9 @@ pub struct StoredRow {
     pub source: Text,
     pub offset: u64,
     pub raw: String,
+    /// The format and header with which `raw` is parsed again. It is empty if `event` is set.
     pub schema: String,
+    /// The encoded event, if `raw` cannot be parsed on its own.
     pub event: Vec<u8>,
 }
 
@@ -175,6 +178,7 @@ impl Restorer {
             _ => self.reparser(schema).and_then(|reparser| reparser.parse(raw)),
         };
         let unreadable = || unparsed_event(time, "the record was archived by another release");
+        // The stored time applies, because parsing again lacks the source's time zone.
         let mut event = Event { time, ..event.unwrap_or_else(unreadable) };
         event.extra.pop_if(|(name, _)| *name == TABLE_HEADER);
         event

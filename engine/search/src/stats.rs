@@ -67,6 +67,8 @@ pub(crate) struct Position {
 /// A value that may be the first or the last in some order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Candidate {
+    /// The value itself and 0 for `min` and `max`, or the event's time and offset for `earliest`
+    /// and `latest`.
     order: (Ordered, u64),
     json: String,
 }
@@ -76,7 +78,9 @@ struct Candidate {
 enum Accumulator {
     Empty,
     Count(u64),
+    /// The hashes of the values.
     Distinct(BTreeSet<u64>),
+    /// The sum and the number of values.
     Sum(Decimal, u64),
     First(Candidate),
     Last(Candidate),
@@ -123,6 +127,7 @@ impl Accumulator {
     fn heap_bytes(&self) -> usize {
         match self {
             Self::Distinct(hashes) => HASH_BYTES * hashes.len(),
+            // `order` may hold a second copy of the text.
             Self::First(candidate) | Self::Last(candidate) => 2 * candidate.json.len(),
             _ => 0,
         }
@@ -189,6 +194,7 @@ impl Groups {
         };
 
         for (own, other) in group.iter_mut().zip(accumulators) {
+            // At the limit, counts and sums continue, because they take no more memory.
             if self.bytes >= MAX_BYTES && other.heap_bytes() > 0 {
                 self.is_truncated = true;
                 continue;

@@ -49,12 +49,15 @@ pub(crate) struct TableLayout {
     delimiter: u8,
     /// The number of rows before the data: titles and the header.
     preamble: usize,
+    /// The indexes of the columns that hold indicators.
     values: Vec<usize>,
     /// The column with the last address, if the first value starts a range.
     range_end: Option<usize>,
     descriptions: Vec<usize>,
+    /// The column with MISP's flag for whether an indicator is meant for detection.
     to_ids: Option<usize>,
     confidence: Option<usize>,
+    /// This column and the next bound the time in which an indicator is valid.
     from: Option<usize>,
     until: Option<usize>,
 }
@@ -91,6 +94,7 @@ fn find_header(sample: &[StringRecord]) -> (usize, Option<&StringRecord>) {
     // The header is the fullest row. A later one that is as full is a row of unreadable data.
     let header = leading.min_by_key(|(_, row)| std::cmp::Reverse(filled_cells(row)));
     match header {
+        // A row of one cell is a title, and names no columns.
         Some((index, row)) => (index + 1, (row.len() > 1).then_some(row)),
         None => (0, None),
     }
@@ -174,6 +178,8 @@ fn infer_columns(names: &[String], width: usize, data: &[&StringRecord]) -> Opti
         .filter_map(|column| Some((column, column_kind(column, data)?)))
         .collect();
     let first = *kinds.keys().next()?;
+    // Unless a name identifies the column, the first one with indicators is used, and every column
+    // of hashes, since a row may list the MD5, SHA-1 and SHA-256 of a file.
     let is_first_or_hash =
         |column: &usize| *column == first || kinds[column] == IndicatorKind::Files;
     let values = match position(&VALUE_COLUMNS) {

@@ -55,6 +55,7 @@ struct Attribute {
     #[serde(rename = "type")]
     kind: String,
     value: String,
+    /// Whether the attribute is meant for intrusion detection systems, and not only as context.
     #[serde(default)]
     to_ids: Json,
     #[serde(default)]
@@ -64,6 +65,8 @@ struct Attribute {
 }
 
 /// Returns whether `flag` equals `value`. MISP encodes flags as booleans, numbers or strings.
+///
+/// An absent flag equals neither value.
 fn is_flag(flag: &Json, value: bool) -> bool {
     match flag {
         Json::Bool(is) => *is == value,

@@ -37,12 +37,14 @@ impl AddressRange {
     /// the text after the range too.
     pub fn split<'a>(first: &str, rest: &'a str) -> Option<(Self, &'a str)> {
         let split_word = |text: &'a str| text.split_once(char::is_whitespace).unwrap_or((text, ""));
+        // The mark starts the second word, as in `A - B` or `A -B`.
         if let Some(after) = MARKS.iter().find_map(|mark| rest.strip_prefix(mark.trim_start())) {
             let (last, rest) = split_word(after.trim_start());
             return Some((Self::from_ends(first, last)?, rest));
         }
 
         let (last, rest) = split_word(rest);
+        // The mark ends the first word, as in `A- B`.
         if let Some(first) = MARKS.iter().find_map(|mark| first.strip_suffix(mark)) {
             return Some((Self::from_ends(first, last)?, rest));
         }
@@ -81,6 +83,7 @@ impl AddressRange {
         }
     }
 
+    /// Returns the fewest networks that cover the range. The 0 allows prefixes of any length.
     pub fn networks(&self) -> Vec<IpNet> {
         match (self.first, self.last) {
             (IpAddr::V4(first), IpAddr::V4(last)) => {

@@ -47,7 +47,8 @@ pub(crate) fn read(objects: &[StixObject], collector: &mut Collector<'_>) {
 
         let alternatives = pattern::parse(pattern).unwrap_or_else(|reason| vec![Err(reason)]);
         for (number, alternative) in alternatives.into_iter().enumerate() {
-            // The group ID must differ from that of every other pattern in any file.
+            // The values that an alternative joins with AND share a group ID. A list may have
+            // several files, so the ID is a hash of the object's ID and not a counter.
             let group = hash_bytes(format!("{}/{number}", object.id).as_bytes()) as u32;
             accept_alternative(&object.id, alternative, &metadata, group, collector);
         }

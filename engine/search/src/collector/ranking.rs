@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// The size of the events and their sort keys.
+/// The most bytes that the kept events and their sort keys may take.
 pub(crate) const MAX_RANKED_BYTES: usize = 24 << 20;
 
 /// The order and number of the events that `sort` and `head` select.
@@ -61,6 +61,7 @@ impl RankedEvents {
     }
 
     pub fn merge(&mut self, ranking: &Ranking, other: Self) {
+        // `other` has dropped matches from its cutoff on. Keeping later events would leave a gap.
         if let Some(cutoff) = other.cutoff.filter(|cutoff| self.wants(cutoff)) {
             for (place, row) in self.events.split_off(&cutoff) {
                 self.bytes -= weight(&place, &row);

@@ -1,5 +1,7 @@
 //! Parses the text of a search. Syntax that is not supported is an error, because an empty result
 //! would suggest that there is no such finding.
+//!
+//! An example is `user:nadia (severity>=high OR rule:"log cleared") -status:closed`.
 
 use super::values::address_of;
 use super::{Condition, Field, Query, Test, contains};
@@ -110,6 +112,7 @@ fn next_word<'a>(rest: &mut &'a str) -> Result<Word<'a>, String> {
         quoted = Some(quoted.map_or_else(|| part.to_owned(), |text| format!("{text}\"{part}")));
     }
 
+    // A quote may follow only a negation or a field's colon, and must end the word.
     let is_separate = matches!(plain, "" | "-") || plain.ends_with(':');
     let is_continued = after.starts_with(|c: char| c != ')' && !c.is_whitespace());
     if quoted.is_some() && (!is_separate || is_continued) {
@@ -190,6 +193,7 @@ impl Grammar for Parser<'_> {
         let start = self.rest;
         let word = next_word(&mut self.rest)?;
         let plain = word.plain.strip_prefix('-').unwrap_or(word.plain);
+        // A group is `field:(..)` or `(..)`, either of which may have a `-` in front.
         let condition = if start[word.plain.len()..].starts_with('(') {
             match plain.strip_suffix(':') {
                 Some(own_field) => self.group(own_field, scope)?,
@@ -296,6 +300,8 @@ impl Parser<'_> {
 }
 
 /// Returns the tests of a word, one of which must pass.
+///
+/// `field` is that of an enclosing `field:(..)`, or empty. The word's own field replaces it.
 fn word_tests(word: &Word<'_>, field: &str, now: Timestamp) -> Result<Vec<Test>, String> {
     let plain = word.plain.strip_prefix('-').unwrap_or(word.plain);
     let split = plain.split_once(':').filter(|_| word.quoted.is_some() || !is_literal(plain));
@@ -329,6 +335,7 @@ fn word_tests(word: &Word<'_>, field: &str, now: Timestamp) -> Result<Vec<Test>,
 
 fn check_field(name: &str) -> Result<(), String> {
     let is_listed = FIELDS.iter().any(|&(field, ..)| field == name);
+    // A bare word has an empty name. `account` and `is` are aliases of `user` and `class`.
     if !is_listed && !matches!(name, "" | "account" | "is") {
         return Err(format!("Unknown field {}; put text with a colon in quotes", shown(name)));
     }
@@ -452,6 +459,7 @@ fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
     let test = match name {
         "" if value.contains('\\') || value.starts_with('/') => last_part(Field::Any),
         "" => {
+            // A bare word may also be an ID or a hash. A short one would occur in most hashes.
             let hash = (value.len() >= MIN_ID_DIGITS).then(|| text(Field::Hash));
             return Ok([Some(host(Field::Any)?), id(value), hash].into_iter().flatten().collect());
         }
@@ -471,10 +479,12 @@ fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
         "signature" => text(Field::Signature),
         "sid" => {
             let sid: u64 = value.parse().map_err(|_| invalid("a number"))?;
+            // A signature is stored as `NAME (SID 123)`, and tests are in lower case.
             Test::Text(Field::Signature, format!("(sid {sid})"))
         }
         "rule" => text(Field::Rule),
         "technique" => text(Field::Technique),
+        // The class's stored name has the British spelling.
         "class" | "is" if value == "defense_evasion" => {
             Test::Text(Field::Class, FindingClass::DefenceEvasion.name().into())
         }
@@ -493,6 +503,7 @@ fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
             "closed" => TriageStatus::Closed,
             _ => return Err(invalid("open, in-progress or closed")),
         }),
+        // The parser does not know who is searching.
         "assignee" if value == "me" => return Err(invalid("a user name or `none`")),
         "assignee" => Test::Assignee((value != "none").then(|| value.to_owned()), BTreeSet::new()),
         "tag" => Test::Tag(value.into(), BTreeSet::new()),
@@ -502,6 +513,7 @@ fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
                 .ok_or_else(|| invalid("a period such as 30m, 24h or 7d"))?;
             Test::Since(now.plus_secs(-secs))
         }
+        // Only the field `id` remains.
         _ => id(value).ok_or_else(|| invalid("six or more hexadecimal digits, or `inc-…`"))?,
     };
     Ok(vec![test])

@@ -32,6 +32,7 @@ pub(crate) enum Field {
 
 /// A searchable value of a finding.
 pub(crate) struct Value<'a> {
+    /// The fields under which the value is found. With none, only `Field::Any` finds it.
     fields: &'static [Field],
     pub text: Cow<'a, str>,
     pub address: Option<IpAddr>,
@@ -90,12 +91,14 @@ impl<'a> Values<'a> {
             }
             Entity::User(name) => self.add(&[Field::Entity, Field::User], name.as_str(), None),
             Entity::Source(name) => {
+                // A finding about a flood is named `many sources against HOST`.
                 let target = entity.crowd_target();
                 self.add(OWN_HOST, name.as_str(), target.as_ref().and_then(address_of));
             }
         }
     }
 
+    /// Adds a target, which names an account, an address, an API call or else a domain.
     fn add_target(&mut self, target: &'a str) {
         let address = target_host(target).and_then(|(host, _)| address_of(&host));
         if let Some(name) = target_account(target) {
@@ -107,6 +110,7 @@ impl<'a> Values<'a> {
         }
     }
 
+    /// Adds the values of the finding's filing: the names that were collected from its events.
     fn add_filing(&mut self, filing: &'a Filing) {
         if let Some((_, name)) = &filing.host_name {
             self.add(OWN_HOST, name.as_str(), None);
@@ -125,8 +129,11 @@ impl<'a> Values<'a> {
                 TermKind::File => self.add(&[Field::File], text, None),
                 TermKind::Hash => self.add(&[Field::Hash], text, None),
                 TermKind::Signature => self.add(&[Field::Signature], text, None),
+                // This term is a description of a flood for the text of its incident.
                 TermKind::Flood => {}
                 TermKind::Technique => self.add(&[Field::Technique], technique::label(text), None),
+                // Only their own filters, such as `country:DE`, match these, directly in the
+                // filing.
                 TermKind::Criticality | TermKind::Country | TermKind::Asn => {}
                 TermKind::Asset | TermKind::Network | TermKind::Owner | TermKind::Zone => {
                     self.add(&[], text, None);

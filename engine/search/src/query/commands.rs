@@ -1,4 +1,8 @@
 //! Parses the commands that follow a filter, each after a bar.
+//!
+//! An example is `| stats dc(user) as users by src_ip | where users > 5 | sort -users`. The
+//! pipeline's `stage` is its one aggregation. Without one, commands apply to events, and after it
+//! to its rows.
 
 use super::fields::{is_field_name, resolve};
 use super::filter::Filter;
@@ -69,6 +73,7 @@ impl<'a> Parser<'a> {
             );
         }
 
+        // A second parser keeps these terms apart from those of the query's filter.
         let mut parser = Parser {
             rest: self.rest,
             regex_count: self.regex_count,
@@ -143,12 +148,14 @@ impl Pipeline {
             ("count", _) => return invalid("write `count`, or `count by FIELD`"),
             ("timeline", _) => {
                 let interval = words.first().and_then(|word| parse_duration(word));
+                // The only argument that is allowed is one valid interval.
                 if words.len() != usize::from(interval.is_some()) {
                     return invalid("`timeline` takes an interval, as in `timeline 1h`");
                 }
                 self.columns = vec![computed_column(TIME)];
                 Stage::Timeline(interval)
             }
+            // `top` and `rare` remain, as in `top 5 user`.
             (_, [limit, names @ ..]) if limit.parse::<usize>().is_ok() => {
                 self.groups(name, names, limit.parse().ok())?
             }
@@ -242,6 +249,7 @@ fn parse_order<'a>(mut words: &[&'a str]) -> Vec<(&'a str, Direction)> {
 
 /// Parses `count` or `FUNCTION(FIELD)`.
 fn parse_aggregate(call: &str) -> Result<Aggregate> {
+    // A bare `count` is read as `count()`.
     let (name, argument) = call.split_once('(').unwrap_or((call, ")"));
     let Some(function) = Function::parse(&name.to_ascii_lowercase()) else {
         return invalid(format!(

@@ -24,7 +24,8 @@ impl Parser<'_> {
         let after_name = &start[name.len()..];
         let Some((operator, value)) = split_operator(after_name) else { return Ok(None) };
 
-        // In `YQ== next`, the signs belong to the first word.
+        // An operator has spaces on both sides or on neither. Otherwise the signs are part of a
+        // word, like the Base64 padding in `YQ== next`.
         let is_spaced = after_name.starts_with(char::is_whitespace);
         if !is_field_name(name) || is_spaced != value.starts_with(char::is_whitespace) {
             return Ok(None);
@@ -34,6 +35,8 @@ impl Parser<'_> {
         self.rest = value;
         let comparison = self.compare(name, operator, scope);
 
+        // A regular expression, or a built-in field as in `dst_port=22`, is clearly meant as a
+        // comparison, so its errors are reported. Any other invalid one is read again as text.
         let is_url = start[..start.len() - self.rest.len()].contains("://");
         if operator == "=~" || (is_built_in(name) && !is_url && !is_spaced) {
             self.has_comparisons = true;
@@ -79,6 +82,7 @@ impl Parser<'_> {
         let modifier = match operator {
             "=~" => return self.regex(field),
             "!=" => {
+                // An event without the field does not match.
                 let differs = Condition::Not(Box::new(self.unary(scope.nested_in(field))?));
                 return Ok(Condition::All(vec![self.exists(field)?, differs]));
             }

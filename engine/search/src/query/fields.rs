@@ -3,7 +3,9 @@
 use super::parser::{Result, invalid};
 use detection::rules::Field;
 
-/// Names that stand for any of several fields. In a rule, `host` is the host of an HTTP request.
+/// Names that a query expands to fields of rules. A term matches if any of the fields does. In a
+/// query, `host` means either endpoint, so the host of an HTTP request, which rules call `host`, is
+/// `http_host`.
 const SHORTHANDS: [(&str, &[&str]); 5] = [
     ("host", &["src_ip", "dst_ip"]),
     ("port", &["src_port", "dst_port"]),
@@ -16,22 +18,30 @@ pub(super) fn expand_shorthand(name: &str) -> Option<&'static [&'static str]> {
     SHORTHANDS.iter().find(|(shorthand, _)| *shorthand == name).map(|(_, fields)| *fields)
 }
 
-/// Returns whether a name means the same in every log.
+/// Returns whether Watchfire defines a name, such as `src_ip` or a shorthand. Any other name refers
+/// to a field of the log's own records.
 pub(super) fn is_built_in(name: &str) -> bool {
     Field::parse(name) != Field::Untyped || expand_shorthand(name).is_some()
 }
 
-/// Returns whether a query can refer to an event's field by this name.
+/// Returns whether `name`, taken from the list of an event's fields, selects that same field in a
+/// query. A record's own `host` or `port` does not, because the shorthand takes precedence.
 pub fn is_plain_field(name: &str) -> bool {
+    // The list has the HTTP host under this shorthand, which expands to exactly that field.
     name == "http_host" || (expand_shorthand(name).is_none() && check_field(name).is_ok())
 }
 
+/// Returns whether `name` has the syntax of a field, such as `EventID`, `@timestamp` or
+/// `id.orig_h`.
 pub(super) fn is_field_name(name: &str) -> bool {
     name.starts_with(|c: char| c.is_alphabetic() || matches!(c, '_' | '@'))
         && name.chars().all(|c| c.is_alphanumeric() || matches!(c, '_' | '@' | '.' | '-'))
 }
 
+/// Checks that a search can evaluate the field `name`.
 pub(super) fn check_field(name: &str) -> Result<()> {
+    // These fields count the recent activity of a host or account. A search looks at each event
+    // alone, whereas a backtest replays them in order.
     if name.starts_with("window.") {
         return invalid(format!(
             "`{name}` depends on other events; use `watchfire rules backtest`"
@@ -40,7 +50,8 @@ pub(super) fn check_field(name: &str) -> Result<()> {
     if is_field_name(name) { Ok(()) } else { invalid(format!("invalid field name {name:?}")) }
 }
 
-/// Returns the one field that a command means by `name`.
+/// Returns the field that `name` means in a command such as `sort` or `table`. A column shows one
+/// field, so a shorthand for several is an error.
 pub(super) fn resolve(name: &str) -> Result<String> {
     match expand_shorthand(name) {
         None => check_field(name).map(|()| name.to_owned()),

@@ -11,6 +11,7 @@ use regex::bytes::{Regex, RegexBuilder};
 pub enum Operand {
     /// The column at this index of [`KEYS`].
     Key(usize),
+    /// The text of the raw record.
     Raw,
     /// A field of the parsed event.
     Event,

@@ -1,4 +1,8 @@
 //! A recursive descent parser for the filters of queries.
+//!
+//! An example is `user:alice (dst_port:[1 TO 1024] OR "failed password")`. Each term becomes a
+//! Sigma test: a field, a modifier such as `|gte` (empty for equality), and values. In a *Sigma
+//! string*, `*` and `?` are wildcards, and `\\` is one backslash.
 
 use super::fields::{check_field, expand_shorthand, is_built_in, is_field_name};
 use super::{Column, Condition, Query, QueryError, Term};
@@ -50,7 +54,9 @@ pub(super) fn is_operator(word: &str) -> bool {
 pub(super) struct Parser<'a> {
     pub rest: &'a str,
     pub terms: Vec<Term>,
+    /// The names in terms such as `id=7`, which match as text if an event lacks the field.
     pub optional_fields: Vec<String>,
+    /// Whether any term has an operator such as `=`.
     pub has_comparisons: bool,
     pub regex_count: usize,
     /// Inside `where`: the columns that take the place of fields, and the one that each term tests.
@@ -186,6 +192,8 @@ impl<'a> Parser<'a> {
     /// Requires text anywhere in the record, also with the escapes of JSON.
     pub fn text(&mut self, plain: String) -> Result<Condition> {
         let escaped = with_json_escapes(&plain);
+        // Some JSON writers escape `/` as `\/`. `plain` is in the middle, so that `dedup` removes
+        // each variant that equals it.
         let mut values = vec![plain.replace('/', r"\\/"), plain, escaped];
         values.dedup();
         self.term(RAW_RECORD, "|contains", values.into_iter().map(Value::from).collect())
@@ -199,6 +207,7 @@ impl<'a> Parser<'a> {
                 return self.fields(field, &[(modifier, bound)]);
             }
         }
+        // A square bracket includes its bound, and a brace excludes it.
         for (token, modifier) in [("[", "|gte"), ("{", "|gt")] {
             if self.accept(token) {
                 return self.range(field, modifier);
@@ -212,6 +221,7 @@ impl<'a> Parser<'a> {
         }
 
         if field == "account" {
+            // Logs also write an account as `DOMAIN\name` and `name@domain`.
             let names = [format!(r"*\\{pattern}"), format!("{pattern}@*"), pattern];
             return self.term("user", "", names.map(Value::from).into());
         }
@@ -221,8 +231,10 @@ impl<'a> Parser<'a> {
         } else if !is_quoted && is_network(&pattern)? {
             ("|cidr", pattern.into())
         } else if let Ok(address) = pattern.parse::<IpAddr>() {
+            // Events have addresses in their canonical spelling.
             ("", address.to_string().into())
         } else {
+            // A value such as `007` stays text.
             let integer = pattern.parse::<i32>().ok().filter(|n| n.to_string() == pattern);
             ("", integer.map_or_else(|| pattern.into(), Value::from))
         };
@@ -325,6 +337,7 @@ fn check_value(field: &str, value: &str) -> Result<()> {
         return invalid(format!("{field} is a number: write 22, (22 OR 80) or [1 TO 1024]"));
     }
 
+    // Other languages write a regular expression as `/a.+b/`. A path such as `/admin/` is allowed.
     let is_slashed = value.len() > 2 && value.starts_with('/') && value.ends_with('/');
     if is_slashed && value.contains(['.', '[', '^', '$', '+']) {
         let expression = &value[1..value.len() - 1];

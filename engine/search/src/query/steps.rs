@@ -43,7 +43,8 @@ impl Step {
     }
 }
 
-/// The rule engine compares text with a number by its numeric value.
+/// Converts a cell for a predicate. Numbers can be passed as text, because the rule engine compares
+/// text with a number by its numeric value.
 fn operand(cell: &Value) -> Option<EventValue<'_>> {
     (!cell.is_null()).then(|| EventValue::Str(cell_text(cell)))
 }
