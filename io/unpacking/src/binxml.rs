@@ -42,6 +42,7 @@ const HAS_MORE: u8 = 0x40;
 /// A decoder for the records of one chunk.
 pub(crate) struct RecordDecoder<'a> {
     chunk: &'a [u8],
+    /// The bytes to which the rest of the chunk may still expand.
     budget: Cell<usize>,
 }
 
@@ -111,6 +112,8 @@ impl<'a> RecordDecoder<'a> {
     /// Appends the record in the range `record` to `out` as a line of JSON.
     pub fn write(&self, record: Range<usize>, out: &mut Vec<u8>) -> Option<()> {
         let mut cursor = ChunkCursor { chunk: self.chunk, pos: record.start, end: record.end };
+        // The record starts outside any template, at depth 0. A nameless element around it makes
+        // its root a member, as in `{"Event": ..}`.
         let content = self.content(&mut cursor, None, 0)?;
         let event = Element { name: String::new(), attributes: Vec::new(), content }.json();
 
@@ -149,6 +152,7 @@ impl<'a> RecordDecoder<'a> {
                 INSTRUCTION_TARGET => _ = self.name(cursor)?,
                 INSTRUCTION_DATA => _ = cursor.text()?,
                 TEMPLATE_INSTANCE => content.extend(self.instance(cursor, depth)?),
+                // Its two version numbers and its flags are not needed.
                 FRAGMENT_HEADER => _ = cursor.take(3)?,
                 token => content.extend(self.value(token, cursor, values, depth)?),
             }
@@ -163,6 +167,7 @@ impl<'a> RecordDecoder<'a> {
         values: Option<&[Substitution<'a>]>,
         depth: usize,
     ) -> Option<Element> {
+        // Only the elements of a template have this field.
         if values.is_some() {
             cursor.u16()?; // Dependency identifier.
         }
@@ -231,6 +236,7 @@ impl<'a> RecordDecoder<'a> {
                 return match values?.get(number)? {
                     &Substitution::Xml(mut xml) => self.content(&mut xml, None, depth + 1),
                     Substitution::Value(value) => {
+                        // A value other than text is charged like a 64-bit number.
                         self.charge(value.as_str().map_or(8, str::len))?;
                         Some(vec![Item::Value(value.clone())])
                     }

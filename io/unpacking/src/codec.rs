@@ -80,6 +80,7 @@ impl Read for TrackedInput {
         let (input_state, result) = match self.inner.read(buf) {
             Ok(0) if !buf.is_empty() => (InputState::Ended, Ok(0)),
             Err(error) if error.kind() != io::ErrorKind::Interrupted => {
+                // The original error is kept for `Decompressor`, because a decoder may replace it.
                 let kind = error.kind();
                 (InputState::Failed(error), Err(kind.into()))
             }
@@ -118,13 +119,15 @@ impl Read for Decompressor {
             if error.kind() == io::ErrorKind::Interrupted {
                 return error;
             }
-            // After an error, some decoders would report a clean end of stream.
+            // Decoders differ in what they do after an error, and some would report a clean end of
+            // stream. This one is dropped, so the error is reported once and later reads return 0.
             self.inner = Box::new(io::empty());
             if CorruptInput::from_io_error(&error).is_some() {
                 return error;
             }
 
             let mut input_state = self.input_state.lock().unwrap_or_else(PoisonError::into_inner);
+            // A decoder that fails before the end of its input has met invalid data.
             match std::mem::take(&mut *input_state) {
                 InputState::Open => CorruptInput::damaged(self.packing),
                 InputState::Ended => CorruptInput::truncated(self.packing),

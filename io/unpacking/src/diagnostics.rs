@@ -23,10 +23,14 @@ struct Counts {
     broken_utf16: bool,
     members: Vec<String>,
     more_members: u64,
+    /// The corrupt chunks of Windows event logs.
     chunks: u64,
+    /// The corrupt records of Windows event logs.
     records: u64,
+    /// The journal fields that were too long.
     fields: u64,
-    /// At most one entry per link type, and a few others.
+    /// The counts of a packet capture's problems. The map stays small: it has at most one entry per
+    /// link type, and a few others.
     capture: BTreeMap<Problem, u64>,
 }
 

@@ -109,12 +109,14 @@ impl EventLog {
         let mut next_id = None;
 
         loop {
+            // A record starts with its signature (4 bytes), its size (4) and its ID (8).
             let size = u32_at(chunk, at + 4) as usize;
             let id = u64_at(chunk, at + 8);
             let is_record = chunk.get(at..at + 4) == Some(RECORD_SIGNATURE)
                 && size >= RECORD_HEADER_BYTES + RECORD_FOOTER_BYTES
                 && chunk.len() - at >= size;
-            // Stale records from the chunk's previous use may follow the last one.
+            // Stale records from the chunk's previous use may follow the last one. In a log that
+            // was in use, `free_space` may lag behind, so records with consecutive IDs still count.
             let is_current = at < free_space || (self.dirty && next_id == Some(id));
             if !is_record || !is_current {
                 break;
@@ -128,6 +130,7 @@ impl EventLog {
             next_id = id.checked_add(1);
         }
 
+        // The header promised more records than were found.
         if at < free_space {
             self.diagnostics.damaged_record();
         }

@@ -80,7 +80,8 @@ impl JournalExport {
             return Err(error(Packing::Journal));
         }
 
-        // The journal writes a value with a control character as binary, so an editor added this.
+        // A carriage return here is no part of the value, because the journal writes values with
+        // control characters as binary fields. The file's line endings were converted.
         let is_crlf = line.pop_if(|b| *b == b'\r').is_some();
         let line = line.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&line);
         let field = |name: &[u8], value: &[u8]| Line::Field {
@@ -89,6 +90,7 @@ impl JournalExport {
         };
 
         Ok(Some(match line.iter().position(|b| *b == b'=') {
+            // A line without a name is no field, and ends the entry like an empty one.
             Some(0) => Line::Empty,
             Some(at) => field(&line[..at], &line[at + 1..]),
             None if line.trim_ascii().is_empty() => Line::Empty,

@@ -65,6 +65,8 @@ impl Read for Source {
 
 impl Source {
     /// Replaces the source with one that fails with `pending_error`, if there is one.
+    ///
+    /// An error that occurred while reading ahead is thus reported after the bytes before it.
     fn or_error(self, pending_error: Option<io::Error>) -> Self {
         pending_error.map_or(self, |error| Self::Stream(Box::new(FailingReader(Some(error)))))
     }
@@ -139,6 +141,7 @@ impl Read for Unpacked {
 /// The containers that enclose a stream.
 #[derive(Clone, Copy)]
 pub(crate) struct Nesting {
+    /// The layers of compression inside the innermost archive, or in all if there is none.
     compressions: u8,
     archives: u8,
 }
@@ -182,7 +185,8 @@ fn open_journal(
     source: Source,
     diagnostics: &Diagnostics,
 ) -> Result<ByteStream, Error> {
-    // Binary fields may contain zeros, which `open_text` removes.
+    // `open_text` removes zero bytes, which the lengths of binary fields contain. It is used only
+    // if the export needs converting. 0xff starts the byte order mark of UTF-16.
     let is_utf16 = head.starts_with(b"\xff");
     let export: ByteStream = if is_utf16 || has_cr_line_endings(&head) {
         open_text(head, source, diagnostics)?
@@ -232,7 +236,8 @@ fn open_compressed(
     nesting: Nesting,
     diagnostics: &Diagnostics,
 ) -> Result<ByteStream, Error> {
-    // Firehose can compress the messages of CloudWatch Logs, which are already in gzip.
+    // Only gzip may be inside another compression, and inside only one: Firehose can compress the
+    // messages of CloudWatch Logs, which are already in gzip.
     let max_outer_layers = u8::from(packing == Packing::Gzip);
     if nesting.compressions > max_outer_layers {
         return Err(Error::Unsupported("compressed repeatedly: decompress it first"));
@@ -266,7 +271,7 @@ fn open_text(
         source = source.or_error(pending_error);
     }
 
-    // Keep the alignment, because a UTF-16 code unit may start with a zero byte.
+    // Round down to an even offset, because a UTF-16 code unit may start with a zero byte.
     let first = head.iter().position(|b| *b != 0).unwrap_or_default() & !1;
     let sample = &head[first..head.len().min(first + SNIFF_BYTES)];
     let found = encoding(sample).map_err(Error::Unsupported)?;
@@ -301,6 +306,7 @@ fn open_event_log(
         Source::Stream(stream) => stream,
     };
 
+    // One more byte reveals a log that exceeds the limit.
     let limit = MAX_SPOOLED_BYTES + 1 - head.len() as u64;
     // Bytes read before an error are still used.
     let pending_error = (&mut rest).take(limit).read_to_end(&mut head).err();

@@ -84,10 +84,11 @@ pub fn sniff(head: &[u8]) -> Result<Packing, &'static str> {
         return Ok(*packing);
     }
 
+    // A digit for the block size lies between the magic numbers of the file and its first block.
     if head.starts_with(b"BZh") && head.get(4..10) == Some(b"1AY&SY") {
         return Ok(Packing::Bzip2);
     }
-    // Parallel zstd compressors start with a skippable frame.
+    // Parallel zstd compressors start with a skippable frame, whose first byte is 0x50 to 0x5f.
     if head.first().is_some_and(|b| b >> 4 == 5) && head.get(1..4) == Some(b"\x2a\x4d\x18") {
         return Ok(Packing::Zstd);
     }
@@ -152,7 +153,8 @@ fn is_text_with_zeros(head: &[u8]) -> bool {
     let has_lines = has_only_leading_zeros || text.contains(&b'\n');
     let is_utf8 = match std::str::from_utf8(&text) {
         Ok(_) => true,
-        // The last character may continue beyond `head`.
+        // The last character may continue beyond `head`. After only leading zeros, any encoding is
+        // accepted, as it is in a file without zeros.
         Err(error) => error.error_len().is_none() || has_only_leading_zeros,
     };
     has_lines && is_utf8 && !text.iter().copied().any(is_control)

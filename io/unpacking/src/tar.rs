@@ -58,6 +58,8 @@ impl Archive for Tar {
 
             let block: [u8; BLOCK_BYTES] = read_array(&mut self.packed, Packing::Tar)?;
             if block.iter().all(|b| *b == 0) {
+                // A block of zeros ends the archive. Reading on to the end lets an enclosing
+                // decompressor verify its checksum.
                 io::copy(&mut self.packed, &mut io::sink())?;
                 return Ok(None);
             }
@@ -67,6 +69,7 @@ impl Archive for Tar {
             let size = parse_number(&fields.size).filter(|_| has_valid_checksum(header));
             let Some(size) = size else { return Err(CorruptInput::damaged(Packing::Tar)) };
             self.remaining = size;
+            // This is the distance to the next multiple of the block size.
             self.padding = size.wrapping_neg() % BLOCK_BYTES as u64;
 
             // Skip directories, links and extension headers such as long names.

@@ -13,7 +13,9 @@ const GAP_BYTES: usize = 4;
 pub(crate) struct WithoutZeros<R> {
     inner: R,
     diagnostics: Diagnostics,
+    /// Whether the text returned so far ends without a line break.
     mid_line: bool,
+    /// The length of the current run of zero bytes, which may span reads.
     zeros: usize,
 }
 
@@ -31,6 +33,7 @@ impl<R> WithoutZeros<R> {
             if byte == 0 {
                 removed += 1;
                 self.zeros += 1;
+                // A gap becomes one line break, at the zero that makes the run long enough.
                 if self.zeros != GAP_BYTES || !self.mid_line {
                     continue;
                 }
@@ -76,6 +79,7 @@ impl<R: Read> Read for WithoutZeros<R> {
 /// carriage return at the end of `head` is ignored, because its line feed may follow.
 pub(crate) fn has_cr_line_endings(head: &[u8]) -> bool {
     let first_cr = head.iter().position(|b| *b == b'\r');
+    // In UTF-16, a carriage return and its line feed take four bytes.
     !head.contains(&b'\n') && first_cr.is_some_and(|at| head.len() - at > 4)
 }
 
@@ -103,6 +107,7 @@ pub(crate) struct Utf16Reader<R> {
     undecoded: Vec<u8>,
     text: String,
     consumed: usize,
+    /// Whether a character has been decoded. Only the first can be the byte order mark.
     started: bool,
 }
 

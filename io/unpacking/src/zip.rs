@@ -1,5 +1,9 @@
 //! A streaming zip reader. It uses the local file headers instead of the central directory, so it
 //! can read pipes and truncated archives.
+//!
+//! Each file consists of a four-byte signature, a header, a name, extra fields and its data. A
+//! writer that cannot seek back leaves the CRC and the sizes out of the header, and appends them to
+//! the data as a *data descriptor*.
 
 use crate::archive::{Archive, Member};
 use crate::codec::{ByteStream, CorruptInput, read_array};
@@ -23,6 +27,7 @@ const MAX_DESCRIPTOR_WORDS: usize = 6;
 const ENCRYPTED: u16 = 1;
 const HAS_DESCRIPTOR: u16 = 1 << 3;
 
+/// The ID of the extra field that holds 64-bit sizes.
 const ZIP64_FIELD: u16 = 1;
 
 // The compression methods.
@@ -34,9 +39,12 @@ const XZ: u16 = 95;
 
 const NO_SIZES: &str = "unreadable (file sizes are missing; extract it first with unzip)";
 
+/// How the data of the current file is read.
 enum Method {
+    /// The bytes are passed on as they are. The caller decompresses bzip2, zstd and xz itself.
     Stored,
     Deflated(Decompress),
+    /// There is no data to read: before the first file, or after the end of a deflate stream.
     Finished,
 }
 
@@ -52,6 +60,7 @@ struct FileHeader {
 }
 
 impl FileHeader {
+    /// Parses the header. The gaps are the required version (0) and the modification time (6).
     fn parse(bytes: [u8; 26]) -> Self {
         let u16_at = |at: usize| u16::from_le_bytes([bytes[at], bytes[at + 1]]);
         let u32_at = |at: usize| u32::from(u16_at(at)) | (u32::from(u16_at(at + 2)) << 16);
@@ -68,6 +77,9 @@ impl FileHeader {
 }
 
 /// A zip archive, read sequentially.
+///
+/// While a file is being read, `next_signature` is `None`. Reading to its end or skipping it calls
+/// `finish_file`, which sets the signature, and `next` takes it to start the next file.
 pub(crate) struct Zip {
     packed: BufReader<ByteStream>,
     method: Method,
@@ -83,6 +95,8 @@ pub(crate) struct Zip {
 
 impl Zip {
     pub fn new(packed: ByteStream) -> Self {
+        // The state is that at the end of an empty file without a descriptor, so that the first
+        // signature is read like any other. With `crc` unset, the expected 0 is never compared.
         Self {
             packed: BufReader::with_capacity(INPUT_BUFFER_BYTES, packed),
             method: Method::Finished,
@@ -93,6 +107,7 @@ impl Zip {
         }
     }
 
+    /// Reads a part of the header that has a variable length: the name or the extra fields.
     fn field(&mut self, length: u16) -> io::Result<Vec<u8>> {
         let mut field = Vec::new();
         (&mut self.packed).take(length.into()).read_to_end(&mut field)?;
@@ -110,6 +125,7 @@ impl Zip {
             return Err(CorruptInput::truncated(Packing::Zip));
         }
 
+        // A descriptor has three to six words, so it is read up to the next known signature.
         let mut descriptor = Vec::new();
         while self.next_signature.is_none() {
             let word = u32::from_le_bytes(read_array(&mut self.packed, Packing::Zip)?);
@@ -118,6 +134,7 @@ impl Zip {
             } else if self.expected_crc.is_none() && descriptor.len() < MAX_DESCRIPTOR_WORDS {
                 descriptor.push(word);
             } else {
+                // No signature is where the header's size says, so the file's end cannot be found.
                 return Err(CorruptInput::error(Packing::Zip, NO_SIZES));
             }
         }
@@ -136,12 +153,15 @@ impl Zip {
         let name = self.field(header.name_length)?;
         let extra = self.field(header.extra_length)?;
         let packed_size = match header.packed_size {
+            // This value means that the size is in the Zip64 field.
             u32::MAX => zip64_size(&extra, header.size == u32::MAX)
                 .ok_or_else(|| CorruptInput::damaged(Packing::Zip))?,
             size => u64::from(size),
         };
 
         let has_descriptor = header.flags & HAS_DESCRIPTOR != 0;
+        // Of the methods, only deflate is decoded here, so only its end can be found without a
+        // size.
         let is_size_unknown = has_descriptor && packed_size == 0 && header.method == DEFLATED;
         self.expected_crc = if has_descriptor { None } else { Some(header.crc) };
         self.remaining = if is_size_unknown { None } else { Some(packed_size) };
@@ -153,6 +173,7 @@ impl Zip {
             _ if is_encrypted => Err("encrypted: extract it first with its password"),
             STORED => Ok(Packing::Plain),
             DEFLATED => {
+                // `false` selects raw deflate, without a zlib header.
                 self.method = Method::Deflated(Decompress::new(false));
                 Ok(Packing::Plain)
             }
@@ -161,6 +182,7 @@ impl Zip {
             XZ => Ok(Packing::Xz),
             _ => Err("unsupported compression method: extract it first (7z x)"),
         };
+        // The CRC covers the decompressed bytes, which only these methods produce here.
         if packing == Ok(Packing::Plain) {
             self.crc = Some(Crc::new());
         }
@@ -176,8 +198,8 @@ impl Zip {
     }
 }
 
-/// Returns the compressed size from the Zip64 field. It is the `second` value if the uncompressed
-/// size is present too.
+/// Returns the compressed size from the Zip64 field among the `extra` fields, each of which has an
+/// ID, a length and data. `second` says that the uncompressed size precedes it in that field.
 fn zip64_size(mut extra: &[u8], second: bool) -> Option<u64> {
     while let Some((&[id_low, id_high, length_low, length_high], rest)) = extra.split_first_chunk()
     {
@@ -221,6 +243,8 @@ fn inflate(
             return Ok((produced as usize, ended));
         }
         if consumed == 0 {
+            // The inflater is stuck. If the input ended before the file's declared size, the
+            // archive is truncated. Otherwise the data is invalid.
             let is_truncated = is_exhausted && *remaining != Some(0);
             let error = if is_truncated { CorruptInput::truncated } else { CorruptInput::damaged };
             return Err(error(Packing::Zip));
@@ -237,10 +261,13 @@ impl Archive for Zip {
                 while self.read(&mut scratch)? > 0 {}
             }
             if self.next_signature.is_none() {
+                // The file was not read to its end, so its CRC cannot be verified.
                 self.crc = None;
                 self.finish_file()?;
             }
             if self.next_signature.take() != Some(FILE_SIGNATURE) {
+                // No file follows. Reading on to the end lets an enclosing decompressor verify its
+                // checksum.
                 io::copy(&mut self.packed, &mut io::sink())?;
                 return Ok(None);
             }
@@ -265,6 +292,7 @@ impl Archive for Zip {
                 let (n, ended) = inflate(inflater, &mut self.packed, &mut self.remaining, buf)?;
                 if ended {
                     self.method = Method::Finished;
+                    // If the size was unknown, the data ends here.
                     self.remaining.get_or_insert(0);
                 }
                 n

@@ -24,7 +24,9 @@ const LAST_BLOCK: [u8; 7] = [1, 0, 0, 0, 0, 0, 0];
 pub(crate) struct Zstd<R> {
     packed: R,
     frame: FrameDecoder,
+    /// Whether a frame has been started, and its checksum not yet verified.
     in_frame: bool,
+    /// A decoding error, which is returned after the data that precedes it.
     pending_error: Option<io::Error>,
 }
 
@@ -57,6 +59,7 @@ impl<R: BufRead> Zstd<R> {
                 length,
                 ..
             })) => {
+                // A skippable frame holds metadata, and no part of the content.
                 let mut content = (&mut self.packed).take(length.into());
                 if io::copy(&mut content, &mut io::sink())? < length.into() {
                     return Err(io::ErrorKind::UnexpectedEof.into());

@@ -8,6 +8,8 @@ use crate::packing::Packing;
 use std::io::{self, Cursor, Read};
 use std::sync::{Arc, Mutex, PoisonError};
 
+/// Reads the member that the archive is at. It shares the archive with `Members`, which advances
+/// it.
 struct CurrentMember(Arc<Mutex<dyn Archive>>);
 
 impl Read for CurrentMember {
@@ -22,8 +24,10 @@ pub(crate) struct Members {
     nesting: Nesting,
     diagnostics: Diagnostics,
     current: Option<(String, ByteStream)>,
-    /// The member whose read failed, and the error.
+    /// The member whose read failed, and the error. Advancing the archive shows whether only this
+    /// member is damaged.
     failed: Option<(String, io::Error)>,
+    /// Whether the text returned so far ends without a line break.
     mid_line: bool,
 }
 
