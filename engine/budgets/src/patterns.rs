@@ -40,7 +40,8 @@ pub fn total(sizes: impl Iterator<Item = usize>) -> Result<usize, TooLarge> {
 
 /// Returns the approximate bytes of a compiled pattern. Syntax errors are left to the compiler.
 pub fn compiled_size(pattern: &str) -> usize {
-    // Parsing alone may take too much memory, so that is estimated first.
+    // Parsing alone may take too much memory, so that is estimated first: the size of four states
+    // per byte of the pattern, plus the Unicode table of each large class.
     let large_classes = pattern
         .as_bytes()
         .windows(2)
@@ -63,9 +64,11 @@ fn states(pattern: &Hir) -> usize {
         HirKind::Class(Class::Unicode(class)) if class.is_ascii() => class.ranges().len(),
         HirKind::Class(Class::Unicode(class)) => class.ranges().len() + DECODING_STATES,
         HirKind::Repetition(repetition) => {
+            // `x{2,5}` compiles to five copies of `x`, and `x{2,}` to two and a loop.
             let copies = repetition.max.unwrap_or(repetition.min).max(1);
             states(&repetition.sub).max(1).saturating_mul(copies as usize)
         }
+        // A group adds a state at each end.
         HirKind::Capture(group) => states(&group.sub).saturating_add(2),
         HirKind::Concat(parts) | HirKind::Alternation(parts) => {
             parts.iter().map(states).fold(0, usize::saturating_add)

@@ -38,7 +38,8 @@ pub fn check(text: &str) -> Result<usize, Error> {
 
     events::try_for_each(text, |event| {
         meter.add(event)?;
-        // A `%TAG` directive repeats its prefix in every tag.
+        // A text can also grow without aliases, because a `%TAG` directive repeats its prefix in
+        // every tag. The total is therefore limited too, allowing two values per byte of text.
         if meter.size > limit + 2 * VALUE_BYTES * text.len() {
             return Err(Error::Expansion(limit));
         }
@@ -85,6 +86,7 @@ impl Meter {
                 }
             }
             Event::Alias { anchor } => {
+                // An unknown anchor adds nothing, and the loader rejects it.
                 let target = anchor.and_then(|name| self.anchors.get(&name).copied()).unwrap_or(0);
                 self.expansion = self.expansion.saturating_add(target);
                 if self.expansion > self.limit {

@@ -21,6 +21,7 @@ pub struct SiteId(pub u16);
 impl SiteId {
     /// Returns a value that separates this site's keys from equal keys of other sites.
     pub const fn salt(self) -> u64 {
+        // The odd multiplier spreads small IDs over all bits. The default site's salt is 0.
         (self.0 as u64).wrapping_mul(0x9e37_79b9_7f4a_7c15)
     }
 }

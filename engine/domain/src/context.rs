@@ -150,7 +150,8 @@ pub fn append(event: &mut Event, fields: &mut Vec<NamedValue>) {
 #[inline]
 pub fn rename_reserved(event: &mut Event) {
     for (name, value) in &mut event.extra {
-        // Every reserved name starts with `asset`, so two bytes rule out almost all fields.
+        // Every reserved name starts with `asset`, so two bytes rule out almost all fields. Either
+        // byte may be a space, which `is_reserved` ignores.
         let is_candidate =
             matches!(name.as_bytes(), [b'a' | b'A', b's' | b'S' | b' ', ..] | [b' ', ..]);
         if is_candidate && is_reserved(name, value) {
@@ -159,7 +160,8 @@ pub fn rename_reserved(event: &mut Event) {
     }
 }
 
-/// Rules also find fields inside objects, and Windows fields without the spaces in their names.
+/// Returns whether a rule could reach this field under a reserved name. Rules also find fields
+/// inside objects, and Windows fields without the spaces in their names.
 #[cold]
 fn is_reserved(name: &str, value: &Value) -> bool {
     let name = name.replace(' ', "").to_ascii_lowercase();

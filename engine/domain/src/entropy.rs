@@ -52,6 +52,7 @@ impl Rng {
 
     /// Returns a uniform value in `[0, 1)`.
     pub fn unit(&mut self) -> f64 {
+        // The top 53 bits are as many as an `f64` holds exactly.
         (self.next_u64() >> 11) as f64 * (1.0 / (1u64 << 53) as f64)
     }
 

@@ -239,6 +239,7 @@ impl Event {
             return Entity::User(user[..user.floor_char_boundary(MAX_PRINCIPAL_BYTES)].into());
         }
 
+        // A host's record of itself has that host as its destination.
         let is_from_agent = || matches!(self.origin.product.as_str(), "falco" | "osquery");
         let is_local = match &self.src {
             Some(src) => self.is_from_host_log() && src.host.is_loopback(),
@@ -355,8 +356,9 @@ impl Event {
     }
 }
 
-/// Returns whether Zeek's `proxied` field has a header that clients send to a proxy. It also lists
-/// headers such as `X-Forwarded-For`, which a load balancer sends to an internal server.
+/// Returns whether Zeek's `proxied` field lists `Proxy-Connection`, which clients send to a forward
+/// proxy. Its other headers, such as `X-Forwarded-For`, do not count, because a load balancer also
+/// sends them to an internal server.
 fn has_proxy_header(headers: &Value) -> bool {
     match headers {
         Value::List(headers) => headers.iter().any(has_proxy_header),

@@ -5,7 +5,8 @@ use crate::{Example, RuleHit, Severity, Text, Verdict};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// The examples up to which a notable event is kept. The others are for rules and severities.
+/// A notable event is always kept while its finding has fewer examples than this. The remaining
+/// room is for events that show a new rule or a higher severity.
 const MAX_NOTABLE_EXAMPLES: usize = 32;
 
 /// The rules and severities that the examples of one finding cover so far.
@@ -36,12 +37,15 @@ fn titles(verdict: &Verdict) -> impl Iterator<Item = &str> {
 
 impl ExampleCoverage {
     /// Returns the coverage of a finding whose examples an earlier process stored.
+    ///
+    /// The first examples count as taken, so only a new rule or a higher severity adds another.
     pub fn resumed(rules: impl Iterator<Item = Text>, severity: Severity) -> Self {
         Self { examples: FIRST_EXAMPLES, rules: rules.map(|title| (title, severity)).collect() }
     }
 
     /// Returns whether `verdict` shows a rule that no example shows at its severity.
     pub fn lacks(&self, verdict: &Verdict) -> bool {
+        // `None`, for a rule without an example, is less than any severity.
         titles(verdict).any(|title| self.rules.get(title) < Some(&verdict.severity))
     }
 

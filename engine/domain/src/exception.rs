@@ -67,6 +67,7 @@ pub struct Exception {
     pub filter: Option<Text>,
 }
 
+/// Reads the filter from JSON. It consumes nothing in the binary encoding, which has it in `host`.
 fn read_filter<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Text>, D::Error> {
     if deserializer.is_human_readable() { Option::deserialize(deserializer) } else { Ok(None) }
 }
@@ -75,6 +76,7 @@ fn read_filter<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Text
 /// earlier release reads that as a name that no host has, and suppresses nothing.
 impl Serialize for Exception {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        // With `remote = "Self"`, `Self::serialize` is the derived code, so this does not recurse.
         let Some(filter) = self.filter.as_ref().filter(|_| !serializer.is_human_readable()) else {
             return Self::serialize(self, serializer);
         };

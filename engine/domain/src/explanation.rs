@@ -63,7 +63,7 @@ pub struct Replay {
     pub numeric: Vec<f32>,
     /// Category hashes, in schema order.
     pub categories: Vec<u64>,
-    /// The event's token.
+    /// The event as a symbol in the vocabulary of the sequence model.
     pub token: u16,
     /// The entity's preceding tokens.
     pub history: Vec<u16>,
@@ -95,6 +95,7 @@ pub struct Example {
 /// contributions with no share, which earlier releases can read.
 impl Serialize for Example {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        // With `remote = "Self"`, `Self::serialize` is the derived code, so this does not recurse.
         if self.context.is_empty() {
             return Self::serialize(self, serializer);
         }

@@ -10,14 +10,15 @@ use std::collections::BTreeMap;
 /// The filings of the findings that have one.
 pub type Filings = BTreeMap<FindingId, Filing>;
 
-/// A CRDT: each field has a join, so merges commute.
+/// The names by which one finding is grouped and searched. It is a CRDT: nodes can merge their
+/// filings in any order, with the same result.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Filing {
     /// The name of the host that had the finding's address, and the event time of the filing. The
     /// earliest wins, so a finding stays with its host when the address is reassigned.
     pub host_name: Option<(Timestamp, Text)>,
-    /// The most frequent target after this many events, of which the greatest number wins. A
-    /// replicated finding does not count events per target.
+    /// A number of the finding's events, and their most frequent target. In a merge, the greater
+    /// number wins. It is kept here because a replicated finding does not count events per target.
     pub victim: Option<(u64, Host)>,
     /// Whether the finding is about a public address that belongs to the organization.
     pub is_internal: bool,

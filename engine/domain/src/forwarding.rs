@@ -43,6 +43,7 @@ pub fn attach(event: &mut Event, list: &str) {
     event.extra.retain(|(name, _)| name != HOPS && name != PEER);
     event.extra.push((HOPS.into(), list.into()));
     event.extra.push((PEER.into(), peer.as_str().into()));
+    // No public proxy is trusted yet. `follow` runs again where the configured ones are known.
     follow(event, |_| false);
 }
 
@@ -65,7 +66,8 @@ pub fn follow(event: &mut Event, is_proxy: impl Fn(&Host) -> bool) {
     }
 }
 
-/// Returns the source of an event if that claims to relay the request of another address.
+/// Returns the source of an event if it is not the leftmost address of the list. It then claims to
+/// relay another address's request, but was not trusted as a proxy.
 pub fn untrusted_relay(event: &Event) -> Option<&Host> {
     let origin = hops_from_right(event.extra(HOPS)?.as_str()?).map_while(parse_hop).last()?;
     event.src.as_ref().map(|src| &src.host).filter(|source| **source != origin)

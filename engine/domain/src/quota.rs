@@ -7,7 +7,8 @@
 use crate::{FindingClass, Severity};
 use std::collections::BTreeMap;
 
-/// Shares in a table. 19 classes at two severity levels use 38, which is under an eighth.
+/// A share is the table's capacity divided by this. The 38 kinds (19 classes, severe or not) then
+/// hold under an eighth of it with one share each.
 const SHARES: usize = 400;
 
 /// The smallest share, so that small tables are simply first come, first served.

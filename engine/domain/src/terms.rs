@@ -54,6 +54,7 @@ impl TermRank {
 
     /// Returns a rank that prefers the greater `size`, with a resolution of 0.3%.
     pub fn by_size(size: f64) -> Self {
+        // Each doubling of the size is 256 steps towards the best rank, 0.
         Self(Reverse(Severity::Informational), u16::MAX - (size.log2() * 256.0) as u16)
     }
 

@@ -72,7 +72,9 @@ impl Parties {
                 || text("Initiated").is_some_and(|flag| flag.eq_ignore_ascii_case("false"))
         };
         match (event.origin.service.as_str(), event_id) {
+            // An inbound network connection.
             ("sysmon", 3) if is_inbound() => self.destination = self.host.clone(),
+            // The Remote Desktop client connects to the server in `Value`.
             ("terminalservices-rdpclient", 1024 | 1102) => {
                 self.source = self.host.clone();
                 self.destination = text("Value").map(shorten).unwrap_or_default();
@@ -183,6 +185,7 @@ impl Match {
         }
     }
 
+    /// Returns the part of the record that survives `into_stored`, so that both have the same key.
     fn stored_part(&self) -> &str {
         &self.record[..self.record.floor_char_boundary(Self::MAX_STORED_BYTES - '…'.len_utf8())]
     }
@@ -227,7 +230,8 @@ pub struct Outline {
 impl Outline {
     /// Adds a match under its most severe cause, unless it repeats an earlier step.
     pub fn add(&mut self, matched: &Match) {
-        // A rule's title says more than the models' alert.
+        // A rule's title says more than the models' alert. Reversing makes the first of equal
+        // causes win.
         let priority = |cause: &&Cause| (cause.title != MODEL_ALERT, cause.severity);
         let Some(cause) = matched.causes.iter().rev().max_by_key(priority) else { return };
 

@@ -63,7 +63,8 @@ pub struct Assets {
     pub rows: BTreeMap<Key, Asset>,
     /// The prefix lengths in use, each with whether it is one of IPv6.
     prefixes: BTreeSet<(bool, u8)>,
-    /// The qualified name of each first label, or `None` if several names share it.
+    /// The full host name for each first label, such as `db1.corp.example` for `db1`, or `None` if
+    /// several names share the label.
     qualified: BTreeMap<Text, Option<Text>>,
 }
 
@@ -110,7 +111,9 @@ impl Assets {
         }
     }
 
-    /// Adds the attributes of a host name. With `is_local`, its domain may be unlisted.
+    /// Adds the attributes of a host name, and of its address. `db1` also matches the row of
+    /// `db1.corp.example`. The reverse needs `is_local`, which says that the name is one of the
+    /// organization's, because anyone can name a host `db1` in another domain.
     pub fn add_host(&self, name: &str, is_local: bool, attributes: &mut Attributes) {
         let name = lowercase(name.trim_end_matches('.'));
         let other_form = match name.split_once('.') {
@@ -137,7 +140,8 @@ impl Assets {
     }
 }
 
-/// Folds only ASCII, because Unicode maps some other characters to ASCII letters.
+/// Converts to lower case. It folds only ASCII, or a name with the Kelvin sign would match the row
+/// of one with `k`.
 pub fn lowercase(name: &str) -> Text {
     let mut name = Text::from(name);
     name.make_ascii_lowercase();

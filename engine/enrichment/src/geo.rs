@@ -126,6 +126,7 @@ impl GeoDatabase {
     ) -> Result<impl Iterator<Item = Result<LookupResult<'_, Vec<u8>>, MaxMindDbError>>, Error>
     {
         let all = self.0.networks(WithinOptions::default().include_networks_without_data())?;
+        // Each node has two branches, so a valid tree has fewer leaves than this.
         Ok(all.take(2 * self.0.metadata().node_count as usize + 1))
     }
 

@@ -11,7 +11,8 @@ use std::net::IpAddr;
 /// Maximum names and addresses in one table, which then takes about 400 MB.
 const MAX_KEYS: usize = 1_000_000;
 
-/// A comment that is appended to the text. A quote that is never closed swallows it.
+/// A comment line that is appended to the text. The CSV reader accepts a quote that is never
+/// closed, which is detected by this line not being the last record.
 const END: &str = "#end";
 
 /// What the rows of a table describe.
@@ -94,6 +95,7 @@ fn parse_header(header: &StringRecord) -> Result<(Subject, Vec<Column>), String>
     };
     let columns: Vec<Column> = columns.into_iter().map(resolve).collect();
 
+    // A host column is enough, because it also supplies the attribute `name`.
     if !columns.iter().any(|column| matches!(column, Column::Value(_) | Column::Host)) {
         return Err("the header needs a column named name, owner, zone or criticality".into());
     }
@@ -312,6 +314,8 @@ fn apply_mask(address: IpAddr, mask: &str) -> Result<IpNet, String> {
 /// Parses a host's address. Some inventories append the prefix length of its network.
 fn parse_address(text: &str) -> Result<IpAddr, String> {
     let network = parse_network(text)?;
+    // `10.1.0.0/16` names a network, and `10.1.0.5/16` a host. In a /31 or /32, the first address
+    // is a host too.
     if network == network.trunc() && network.prefix_len() + 1 < network.max_prefix_len() {
         return Err(format!("{text} is a network; list it in a table with the column `network`"));
     }

@@ -140,7 +140,8 @@ impl ContextTables {
 
     /// Adds the context of their source, destination and account to newly parsed events.
     pub fn enrich(&self, events: &mut [Event]) {
-        // Even without tables, because a filter or an exception may outlive its table.
+        // A log must not forge the fields that tables add. This applies even without tables,
+        // because a filter or an exception on such a field may outlive its table.
         for event in events.iter_mut() {
             context::rename_reserved(event);
         }

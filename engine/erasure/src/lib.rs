@@ -18,10 +18,11 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use subject::{fold, hint, is_word_end, is_word_start, key_digest};
 
-/// Replaces a name in text that is kept. No name is shorter.
+/// Replaces a name in text that is kept. No name is shorter, so masking never lengthens a text.
 const MASK: &str = "***";
 
-/// The furthest that an erasure reaches past its order. It allows for a log in the wrong time zone.
+/// The most seconds by which an erasure's `until` may follow its `at`. It allows for a log in the
+/// wrong time zone.
 pub const MAX_LEAD_SECS: f64 = 86_400.0;
 
 /// An order to erase a subject's data.
@@ -58,8 +59,10 @@ impl Rule {
 #[derive(Clone, Debug, Default)]
 pub struct Erasures {
     names: BTreeMap<SubjectId, Rule>,
+    /// The rules by the digest of a key under which detection stores a subject's state.
     profiles: BTreeMap<u64, Rule>,
-    /// For each length of a name, the hints that occur. They spare most words the digest.
+    /// For each length of a name in bytes, which hints occur. A hint is a one-byte hash of a name,
+    /// so the costly digest is computed only for words whose length and hint both fit.
     lengths: BTreeMap<usize, [bool; 256]>,
     /// The greatest `until`, or `None` if nothing is erased.
     latest: Option<Timestamp>,
@@ -80,6 +83,7 @@ impl Erasures {
         for (subject, until) in erased.chain(held) {
             all.insert(subject, until.map_or(Rule::Keep, Rule::EraseUntil));
             all.latest = all.latest.max(until);
+            // The encoding, with 1 as its version byte, is only hashed and never read.
             hasher.update(&domain::codec::encode(1, &(subject, until)).unwrap_or_default());
         }
 

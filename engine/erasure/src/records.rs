@@ -15,8 +15,8 @@ fn texts(example: &Example) -> impl Iterator<Item = &str> {
 }
 
 impl Erasures {
-    /// Returns the time that decides about a finding. All its versions must be treated alike, or
-    /// replicas would not converge, so this is the start of its hour.
+    /// Returns the time at which erasures are tested against a finding: the start of its hour.
+    /// Replicas may differ in `first_seen`, but not in the hour, so all decide alike.
     pub const fn finding_time(first_seen: Timestamp) -> Timestamp {
         Timestamp::from_micros(first_seen.hour().saturating_mul(MICROS_PER_HOUR))
     }
@@ -62,13 +62,17 @@ impl Erasures {
     }
 
     /// Removes erased names from a filing. Its terms have no time, so they are always removed.
+    ///
+    /// A filing holds the names by which a finding is searched.
     pub fn filter_filing(&self, filing: &mut Filing) {
+        // Every erasure reaches this time, so this tests whether there is any.
         if !self.reaches(UNDATED) {
             return;
         }
 
         filing.host_name.take_if(|(time, name)| self.covers([&*name], *time));
         filing.victim.take_if(|(_, host)| self.covers([host.to_string()], UNDATED));
+        // A signal is a model score too weak for a finding. It is treated as one without targets.
         filing
             .signal
             .take_if(|signal| self.covers_finding(&signal.entity, [].into_iter(), signal.time));

@@ -43,9 +43,12 @@ impl fmt::Display for SubjectId {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Subject {
     pub id: SubjectId,
+    /// The length of the name in bytes.
     pub(crate) length: u8,
+    /// A one-byte hash of the name. With the length, it rules out most words without a digest.
     pub(crate) hint: u8,
-    /// The digests of the keys of its detection state. The keys themselves can be inverted.
+    /// The digests of the keys of its detection state. The keys themselves are weak hashes, from
+    /// which a name could be recovered.
     pub profiles: BTreeSet<u64>,
 }
 
@@ -140,7 +143,8 @@ fn continues(mut chars: impl Iterator<Item = char>) -> bool {
 
 pub(crate) fn is_word_start(text: &str, at: usize) -> bool {
     let Some((before, rest)) = text.split_at_checked(at) else { return false };
-    // JSON, URLs and rsyslog escape the separator before a name.
+    // JSON, URLs and rsyslog escape the separator before a name, as in `\talice`, `%20alice` and
+    // `#011alice`. The end of the escape would otherwise look like a part of the word.
     let follows_escape = || match before.as_bytes() {
         [.., b'\\', b't' | b'n' | b'r'] | [.., b'#', b'0', b'0'..=b'7', b'0'..=b'7'] => true,
         [.., b'%', high, low] | [.., b'\\', b'u', b'0', b'0', high, low] => {

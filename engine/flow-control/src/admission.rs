@@ -4,6 +4,9 @@
 //! loses nothing. Events from a source that cannot wait, such as UDP, are shed lowest priority
 //! first and counted by priority and reason. The invariant `offered = accepted + shed` always holds
 //! for each priority. The caller assigns the priorities.
+//!
+//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
+//! false.
 
 use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
@@ -145,6 +148,7 @@ impl Admission {
 
     /// Frees the slot of a batch that was handled, or lost with its actor.
     pub fn release(&mut self) {
+        // This deliberate bug borrows `waits` as a counter, to leak one slot in 100.
         self.waits += u64::from(is_live(Mutant::RoomLeaks));
         if is_live(Mutant::RoomLeaks) && self.waits.is_multiple_of(100) {
             return;
@@ -152,6 +156,7 @@ impl Admission {
         self.used = self.used.saturating_sub(1);
     }
 
+    /// Stops admitting batches for good.
     pub const fn drain(&mut self) {
         self.draining = true;
     }

@@ -126,7 +126,9 @@ pub struct CircuitBreaker {
     generation: u64,
     /// When an open breaker becomes half-open, or a half-open breaker's probes time out.
     deadline: Duration,
+    /// The probes that were allowed since the breaker became half-open.
     issued: u32,
+    /// The probes that have succeeded. A failure reopens the breaker, so all others are in flight.
     succeeded: u32,
     buckets: [Bucket; BUCKETS],
     /// The index of the newest bucket, counted from the node's start.
@@ -304,6 +306,7 @@ impl CircuitBreaker {
             return false;
         }
 
+        // Without the first test, a rate of 0 would open a breaker whose calls all succeed.
         let reaches = |count: u64, rate: f64| count > 0 && count as f64 >= rate * sum.calls as f64;
         reaches(sum.failures, self.config.failure_rate) || reaches(sum.slow, self.config.slow_rate)
     }

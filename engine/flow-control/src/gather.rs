@@ -8,6 +8,9 @@
 //!
 //! Each voter has a circuit breaker, so batches do not wait for a voter that keeps failing. A voter
 //! that is late twice in a row is not called until its breaker probes it.
+//!
+//! A *voter* is a detector that scores batches on its own thread. `is_live(Mutant::..)` enables a
+//! deliberate bug for testing the simulations, and is otherwise false.
 
 use crate::breaker::{BreakerConfig, BreakerMetrics, CallOutcome, CircuitBreaker, Permit};
 use domain::mutants::{Mutant, is_live};
@@ -66,6 +69,7 @@ pub struct Gather<K, T> {
     seed: u64,
     pending: VecDeque<PendingBatch<K, T>>,
     breakers: BTreeMap<K, CircuitBreaker>,
+    /// The time at which each voter last responded, was failed, or got work after being idle.
     last_progress: BTreeMap<K, Duration>,
     /// The number of timeouts of each voter since its last response.
     timeouts: BTreeMap<K, u32>,
@@ -168,6 +172,7 @@ impl<K: Copy + Ord, T> Gather<K, T> {
             return;
         };
         let Some(permit) = pending.outstanding.remove(&voter) else {
+            // The voter was already declared late or down, so its response is ignored.
             if is_live(Mutant::FormerAnswerCounts) {
                 pending.results.insert(voter, result);
             }

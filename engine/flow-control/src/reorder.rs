@@ -5,6 +5,8 @@
 //! lookahead is sorted completely, so it is scored the same in any of these orders. For a longer
 //! log, the lookahead determines whether it is chronological. If so, it is passed through
 //! unchanged. Otherwise records are buffered up to a memory limit and emitted earliest first.
+//!
+//! The *lookahead* is the start of the log, which is held back until its order is known.
 
 use domain::event::RawRef;
 use domain::limits::{LATE_SECONDS, MAX_BATCH_EVENTS, MAX_BATCH_SPAN_SECS};
@@ -32,8 +34,8 @@ const RECORD_OVERHEAD_BYTES: usize = size_of::<Event>() + 256;
 /// The size at which a batch is closed even if it has few records.
 const MAX_BATCH_BYTES: usize = 1 << 20;
 
-/// The part of the lookahead that is stored as it is. The rest is packed into a third of the
-/// memory, which takes half as long as parsing it.
+/// The bytes of the lookahead that are held as they are. Later events are packed, that is encoded,
+/// which cuts their memory to a third and takes half as long as parsing them did.
 const UNPACKED_BYTES: usize = 1 << 20;
 
 /// The version byte of packed events, which never leave the process.
@@ -99,6 +101,7 @@ pub struct ReorderBuffer {
     ready: VecDeque<HeldBatch>,
     /// Buffered records by time. Ties are broken by original write order.
     records: BTreeMap<(Timestamp, i64), Box<BufferedRecord>>,
+    /// The number of records that have entered `records`, which breaks the ties.
     pushed: i64,
     buffered_bytes: usize,
     /// The last batch pushed, without its events, which records the read position.
@@ -152,6 +155,7 @@ impl ReorderBuffer {
     /// Adds the next batch of the log. Buffers at most `capacity` bytes plus one batch.
     pub fn push(&mut self, batch: EventBatch, capacity: usize) {
         match self.log_order {
+            // The batch only passes through, so none of its bytes count as buffered.
             Some(LogOrder::Chronological) => self.ready.push_back(HeldBatch::new(batch, 0)),
             Some(_) => {
                 self.buffer(batch);
@@ -172,7 +176,8 @@ impl ReorderBuffer {
         }
         let held = self.ready.push_back_mut(HeldBatch::new(batch, bytes));
 
-        // An unordered log needs its events again right away.
+        // Packing pays only for a log that looks chronological so far. The events of any other are
+        // unpacked for sorting as soon as the lookahead ends.
         let is_ordered = self.evidence.order(false) == LogOrder::Chronological;
         if self.buffered_bytes > UNPACKED_BYTES && is_ordered {
             held.pack();
@@ -190,6 +195,7 @@ impl ReorderBuffer {
         self.log_order = Some(order);
 
         if order != LogOrder::Chronological {
+            // `buffer` counts the same records again.
             self.buffered_bytes = 0;
             for held in std::mem::take(&mut self.ready) {
                 self.buffer(held.into_batch());
@@ -204,6 +210,7 @@ impl ReorderBuffer {
             self.buffered_bytes += bytes;
             self.pushed += 1;
 
+            // In a reversed log, the later of two records with equal times happened first.
             let tiebreak =
                 if self.log_order == Some(LogOrder::Reversed) { -self.pushed } else { self.pushed };
             let raw = batch.raw(&event).into();
@@ -243,6 +250,7 @@ impl ReorderBuffer {
 #[derive(Default)]
 struct OrderEvidence {
     seen: usize,
+    /// The records that ended more than `LATE_SECONDS` before an earlier record started.
     late: usize,
     forward: usize,
     backward: usize,

@@ -135,6 +135,7 @@ impl Child {
     }
 
     fn should_restart(&self, reason: &ExitReason) -> bool {
+        // A deliberate bug for testing the simulations, which is otherwise off.
         if is_live(Mutant::SecondCrashForgotten) && self.exits == 2 {
             return false;
         }
@@ -186,6 +187,7 @@ impl Supervision {
         }
     }
 
+    /// Marks a child as permanently stopped, so that its exit is ignored.
     pub fn retire(&mut self, child: usize) {
         if let Some(child) = self.children.get_mut(child) {
             child.state = ChildState::Down;
@@ -298,9 +300,11 @@ impl Supervision {
             match child.state {
                 ChildState::Up(_) => stop.push(index),
                 ChildState::Pending(at) => due = due.max(at),
+                // A sibling that is down stays down. The exited child was only just marked so.
                 ChildState::Down if index != exited => continue,
                 ChildState::Down => {}
             }
+            // A temporary sibling is stopped with the others, but never restarted.
             if index == exited || child.restart != Restart::Temporary {
                 start.push(index);
             } else {

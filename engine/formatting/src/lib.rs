@@ -99,7 +99,8 @@ pub fn percent(part: u64, whole: u64) -> String {
     }
 }
 
-/// Returns the display name of a rule hit's field, whose stored name is part of the JSON output.
+/// Returns the display name of a rule hit's field. An indicator's description is stored as
+/// `list says`, a name that cannot change because it is part of the JSON output.
 pub fn field_label(name: &str) -> &str {
     if name == "list says" { "description" } else { name }
 }
@@ -115,6 +116,7 @@ pub fn visible(text: &str) -> String {
                 let picture = char::from_u32(CONTROL_PICTURES + c as u32);
                 out.push(picture.unwrap_or(char::REPLACEMENT_CHARACTER));
             }
+            // The picture of DEL is not at the same distance as the others.
             '\u{7f}' => out.push('\u{2421}'),
             '\u{80}'..='\u{9f}'
             | '\u{200b}'..='\u{200f}'
@@ -146,6 +148,7 @@ pub fn spreadsheet_cell(text: &str) -> String {
 pub fn escape_controls(text: &str) -> Cow<'_, str> {
     let is_unsafe = |&(at, c): &(usize, char)| match c {
         '\t' | '\n' => false,
+        // On its own, a carriage return lets later text overwrite the line.
         '\r' => !text[at..].starts_with("\r\n"),
         '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
         _ => c.is_control(),

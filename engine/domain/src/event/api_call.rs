@@ -56,6 +56,7 @@ impl Event {
     /// that cannot decode the class.
     pub fn demote_api_call(&mut self) {
         if self.is_api_call() {
+            // Only the first field marks an API call, so any other in front of it removes the mark.
             self.extra.insert(0, ("api.demoted".into(), Value::Bool(true)));
         }
     }

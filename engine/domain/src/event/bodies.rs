@@ -160,7 +160,8 @@ impl Flow {
     /// Returns whether the sensor missed one side of a working TCP connection, whose state then
     /// looks like a failure. Checksum offloading and asymmetric routes cause that.
     pub fn is_one_sided(&self) -> bool {
-        // Zeek writes C for a bad checksum and D for data, in lower case for the responder.
+        // A bad checksum or data shows that the sensor missed packets, since a failed attempt
+        // carries no data. Zeek writes these as C and D, in lower case for the responder.
         let is_hidden = |history: &str| history.contains(['c', 'C', 'D', 'd']);
         self.state.is_failed()
             && self.protocol == Protocol::Tcp
@@ -181,12 +182,15 @@ impl Flow {
             && self.has_only_bare_packets()
     }
 
+    /// Returns whether the originator sent only ACKs, which are `A` in Zeek's history, or no more
+    /// than the headers of a packet.
     fn has_only_bare_packets(&self) -> bool {
         const MAX_BARE_BYTES: u64 = 60;
 
         match self.history.as_deref() {
             Some(history) => matches!(history, "A" | "AA"),
-            // A packet without flags leaves no history.
+            // A packet without flags leaves no history. The record must then count the replies,
+            // because one that covers a single direction does not show that none came.
             None => {
                 self.resp_packets.is_some() && self.sent().is_none_or(|sent| sent <= MAX_BARE_BYTES)
             }

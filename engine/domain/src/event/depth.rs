@@ -35,6 +35,7 @@ where
     T: Deserialize<'de>,
     D: Deserializer<'de>,
 {
+    // The guard counts this level until the contents have been read, also if that fails.
     let _guard =
         DepthGuard::enter().ok_or_else(|| D::Error::custom("values are nested too deeply"))?;
     T::deserialize(deserializer)

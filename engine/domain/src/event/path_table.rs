@@ -34,7 +34,9 @@ struct Edge {
 fn bucket(parent: PathId, name: &[u8]) -> usize {
     const LOWERCASE_BIT: u8 = 0x20;
 
+    // An empty segment must share its bucket with the names that start with a dot.
     let initial = name.first().unwrap_or(&b'.') | LOWERCASE_BIT;
+    // The factor exceeds the 26 letters, so consecutive parents use different buckets.
     (parent.0 as usize * 27 + usize::from(initial)) % BUCKETS
 }
 
@@ -51,6 +53,7 @@ impl PathTable {
     }
 
     fn insert_child(&mut self, parent: PathId, segment: &str) -> PathId {
+        // Index 0 is the root.
         let child = PathId(self.ids.len() as u32 + 1);
         let key = (parent, Text::from(segment).to_ascii_lowercase());
         *self.ids.entry(key).or_insert_with(|| {

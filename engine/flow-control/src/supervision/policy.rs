@@ -76,9 +76,11 @@ impl SupervisorPolicy {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Restart {
+    /// Restart after every exit.
     #[default]
     Permanent,
     /// Restart unless the exit was `ExitReason::Normal`.
     Transient,
+    /// Never restart.
     Temporary,
 }
