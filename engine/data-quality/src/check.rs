@@ -25,7 +25,9 @@ impl ValueRange {
     pub const EMPTY: Self = Self { low: f64::INFINITY, high: f64::NEG_INFINITY };
 }
 
-/// The condition that a check counts as a violation.
+/// The condition that a check counts as a violation. `before` describes the baseline: the fraction
+/// of records without the field or, for `Constant`, the number of distinct values. `known` holds
+/// the sorted hashes of the baseline's values.
 #[derive(Clone, Debug)]
 pub(super) enum Condition {
     /// The field is missing from a record kind that always has it.
@@ -38,11 +40,12 @@ pub(super) enum Condition {
     Shifted { low: f64, high: f64 },
     /// The value equals the previous one.
     Constant { last: u64, before: u64 },
-    /// The value is not in `known`.
+    /// The value is not in `known`. Reported only if `new` counts many distinct such values.
     Varied { known: Vec<u64>, new: DistinctSketch<16> },
     /// The value is not in `known`. Reported only if most records violate this.
     Replaced { known: Vec<u64> },
-    /// The event time lags by more than `limit` seconds.
+    /// The event time lags by more than `limit` seconds. `usual` is the greatest lag in the
+    /// baseline, and `max` that of the violations.
     Backwards { limit: f64, usual: f64, max: f64 },
     /// The event time equals the previous one.
     Stuck { last: u64 },
@@ -88,6 +91,7 @@ impl Check {
                 Reading::Category(value),
             ) => known.binary_search(&value).is_err(),
             (Condition::Backwards { limit, .. }, Reading::Amount(value)) => value > *limit,
+            // This includes `Missing` and `Vanished`, which the caller reads off the presence mask.
             _ => return None,
         };
 
@@ -99,6 +103,7 @@ impl Check {
 
     /// Records how far a violation lies from the baseline.
     fn record_violation(&mut self, reading: Reading) {
+        // An idle detector has no evidence of a change, so this violation starts a new run.
         if self.rate.is_idle() {
             self.reset_violations();
         }
@@ -140,6 +145,7 @@ impl Check {
         observation: &Observation,
         issues: &mut IssueLog,
     ) {
+        // A normal record cannot change an idle detector.
         if is_violation || !self.rate.is_idle() {
             self.count(is_violation, observation, issues);
         }
@@ -182,6 +188,7 @@ impl Check {
     }
 }
 
+/// Returns whether `value` equals `last`, and stores it there.
 fn repeats_last(last: &mut u64, value: u64) -> bool {
     std::mem::replace(last, value) == value
 }

@@ -35,8 +35,11 @@ enum Phase {
 
 #[derive(Clone, Debug)]
 struct ActiveChecks {
+    /// The fields that each kind of record is expected to have, sorted by the kind's hash.
     shapes: Vec<(u64, Shape)>,
+    /// The expected fields of kinds that the baseline did not have.
     other: Shape,
+    /// The names of the monitored untyped fields.
     names: Vec<Text>,
     missing: PresenceChecks,
     vanished: PresenceChecks,
@@ -54,6 +57,7 @@ struct PresenceChecks {
 
 impl PresenceChecks {
     /// Runs the checks of the `checked` fields that are absent, or that were absent recently.
+    /// `checked` and `present` are masks with one bit per field.
     fn observe(
         &mut self,
         checked: u64,
@@ -95,6 +99,7 @@ impl ActiveChecks {
         Self { shapes, other, names, missing, vanished, values }
     }
 
+    /// Runs all checks on an event that lags the latest event time by `behind` seconds.
     fn observe(
         &mut self,
         event: &Event,
@@ -109,6 +114,7 @@ impl ActiveChecks {
         self.vanished.observe(shape.frequent, readings.present, observation, issues);
 
         for check in &mut self.values {
+            // The checks of event time use two pseudo bits beyond those of the fields.
             let reading = match check.bit {
                 BEHIND_BIT => Reading::Amount(behind),
                 TIME_BIT => Reading::Category(observation.time.micros() as u64),
@@ -126,11 +132,14 @@ impl ActiveChecks {
 pub(super) struct ClassMonitor {
     class: EventClass,
     phase: Phase,
+    /// A ring of the entities observed last. `next` is the position to overwrite.
     recent: [u64; RECENT_ENTITIES],
     next: usize,
+    /// The records skipped in a row.
     skipped: u32,
     clock: EventClock,
-    /// The source's record count at the last record of this class that was not a stray.
+    /// The source's record count at the last record of this class, apart from those during an
+    /// unconfirmed jump in time.
     last_record: u64,
     /// Number of records of other classes during a possible gap that is not yet confirmed.
     records_during_gap: Option<u64>,
@@ -189,6 +198,8 @@ impl ClassMonitor {
     fn advance_time(&mut self, time: Timestamp, number: u64, issues: &mut IssueLog) -> f64 {
         let step = self.clock.step(time);
         if step == TimeStep::Waiting {
+            // Time has jumped, and later records decide whether that is a gap or a wrong date. Only
+            // the first record after the jump tells how many others arrived in between.
             let others = number.saturating_sub(self.last_record + 1);
             self.records_during_gap.get_or_insert(others);
             return 0.0;
@@ -242,7 +253,8 @@ impl ClassMonitor {
     }
 }
 
-/// Reports a gap, or adds it to the existing gap issue.
+/// Reports a gap, or adds it to the existing gap issue at `index`. `usual` is the longest gap that
+/// was not reported, in seconds.
 pub(super) fn report_gap(
     class: Option<EventClass>,
     from: Timestamp,

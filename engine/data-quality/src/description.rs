@@ -4,6 +4,7 @@ use crate::{QualityChange, QualityIssue};
 use domain::Timestamp;
 use formatting::{duration, number, percent, time, visible};
 
+/// Formats a fraction from 0 to 1 as a percentage.
 fn share(part: f64) -> String {
     percent((part * 1e6).round() as u64, 1_000_000)
 }
@@ -144,6 +145,7 @@ fn describe_record_change(
 
 /// Returns `since A`, or `from A to B` if the change has ended.
 fn period(since: Timestamp, last: Timestamp, until: Option<Timestamp>) -> String {
+    // `until` is when the recovery was noticed. The period ends at the last affected record.
     match until {
         Some(_) => format!("from {} to {}", time(since), time(last)),
         None => format!("since {}", time(since)),

@@ -1,4 +1,7 @@
 //! The monitored fields of each event class, and their values in a record.
+//!
+//! *Typed* fields are members of an event or its body, and *untyped* ones are in its `extra` list.
+//! A record's *kind*, such as a rejected TCP connection, decides which fields it should have.
 
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
@@ -157,6 +160,7 @@ pub(super) struct Readings {
     /// Presence mask: typed fields by index, then untyped fields from [`FIRST_EXTRA`].
     pub present: u64,
     pub values: [Reading; MAX_TYPED_FIELDS],
+    /// The number of typed fields pushed so far.
     filled: usize,
 }
 
@@ -175,7 +179,8 @@ impl Readings {
         let src_port = event.src.as_ref().and_then(|src| src.port);
         let dst_port = event.dst.as_ref().and_then(|dst| dst.port);
 
-        // Destination ports reflect behaviour, but a constant client port indicates bad data.
+        // Only the client port's value is monitored: a constant one indicates bad data, whereas
+        // destination ports merely reflect what hosts do.
         readings.presence(event.src.is_some());
         readings.push(src_port.map_or(Reading::Absent, |port| Reading::Name(port.into())));
         readings.presence(event.dst.is_some());
@@ -189,6 +194,8 @@ impl Readings {
         readings
     }
 
+    /// Appends the next typed field. Calls must follow the order of `COMMON` and then of the
+    /// class's table, because `typed_field` finds a field's name by its position.
     fn push(&mut self, reading: Reading) {
         if reading != Reading::Absent {
             self.present |= 1 << self.filled;
@@ -217,7 +224,8 @@ impl Readings {
         self.push(amount.map_or(Reading::Absent, Reading::Amount));
     }
 
-    /// Reads the typed fields and returns the record kind.
+    /// Reads the typed fields and returns a number that identifies the record kind, as do the
+    /// functions for each class below. It is 0 for a class with only one kind.
     fn body(&mut self, body: &Body) -> u64 {
         match body {
             Body::Flow(flow) => self.flow(flow),
@@ -276,6 +284,7 @@ impl Readings {
         self.name(auth.client.as_ref());
         self.name(auth.server.as_ref());
 
+        // The factor leaves room for all outcomes, so each pair gets its own number.
         hash_or_zero(auth.service.as_ref()) ^ mix64(auth.activity as u64 * 4 + auth.outcome as u64)
     }
 
@@ -297,6 +306,7 @@ impl Readings {
         self.presence(flow.local_orig.is_some());
         self.presence(flow.local_resp.is_some());
 
+        // The factor leaves room for all states, so each pair gets its own number.
         proto * 16 + flow.state as u64
     }
 
@@ -311,6 +321,7 @@ impl Readings {
         self.count(http.response_bytes);
         self.name(http.mime.as_ref());
 
+        // The kind is the method and the class of the status, such as 4xx.
         let method = hash_or_zero(http.method.as_ref());
         method ^ mix64(u64::from(http.status.unwrap_or(0) / 100))
     }
@@ -326,6 +337,7 @@ impl Readings {
         self.presence(tls.issuer.is_some());
         self.category(tls.validation.as_ref());
 
+        // Each flag is a digit in base 3: absent, false or true.
         let flag = |flag: Option<bool>| flag.map_or(0, |flag| 1 + u64::from(flag));
         let version = hash_or_zero(tls.version.as_ref());
         version ^ mix64(3 * flag(tls.established) + flag(tls.resumed))

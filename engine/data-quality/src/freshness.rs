@@ -3,6 +3,9 @@
 //! A gap is reported only if it is many times longer than all earlier gaps. Under exchangeability,
 //! one gap in n sets a record by chance. Exceeding the record severalfold by chance requires a
 //! distribution so heavy-tailed that it has no mean.
+//!
+//! A jump forward is a gap if the following records continue from the new time. If they return to
+//! the old time, the records ahead were *strays* with wrong dates.
 
 use super::REFERENCE_SIZE;
 use domain::Timestamp;
@@ -17,7 +20,7 @@ const MIN_GAP_SECONDS: f64 = 300.0;
 const CONFIRMATIONS: u32 = 8;
 
 /// Seconds by which a confirming record may precede the first record after a jump. Sensors write
-/// flows when they end.
+/// flows when they end, with the time of their start, so records are slightly out of order.
 const SLACK: f64 = 60.0;
 
 /// The interpretation of one record's timestamp.
@@ -82,6 +85,8 @@ impl EventClock {
         TimeStep::Behind((-ahead).max(0.0))
     }
 
+    /// Counts a record for or against a jump from `latest`. The first side to reach `CONFIRMATIONS`
+    /// decides.
     fn step_pending(&mut self, time: Timestamp, latest: Timestamp) -> TimeStep {
         let new = PendingJump { first: time, latest: time, ahead: 0, behind: 0 };
         let jump = self.pending.get_or_insert(new);

@@ -57,11 +57,14 @@ const TOLERANCE_FACTOR: f64 = 3.0;
 pub struct QualityMonitor {
     classes: [Option<Box<ClassMonitor>>; EventClass::ALL.len()],
     clock: EventClock,
+    /// The index in `issues` of the gap in the whole source, if there has been one.
     gap: Option<usize>,
+    /// The rate of strays: isolated records whose times lie far ahead of their neighbours'.
     strays: RateCheck,
     /// The greatest lead of a stray record, in seconds.
     furthest: f64,
     malformed: RateCheck,
+    /// The cumulative counts of the previous batch.
     counts: Option<IntakeCounts>,
     /// Number of baseline records, and how many of them were malformed.
     baseline_records: usize,
@@ -78,6 +81,7 @@ struct RateCheck {
 
 impl RateCheck {
     fn new(tolerated: f64) -> Self {
+        // These checks do not tell entities apart, so one entity is enough for an alarm.
         Self { rate: RateDetector::new(tolerated, FALSE_ALARM_RUN_LENGTH, 1), issue: None }
     }
 
@@ -96,6 +100,7 @@ impl RateCheck {
 
         for record in 0..seen {
             let is_violation = record < cases;
+            // All records count as entity 0, and every alarm is reportable.
             let outcome = self.rate.observe(is_violation, 0, time, true);
             let subject = IssueSubject::default();
             issues.apply_outcome(&mut self.issue, subject, change, outcome, is_violation, time);
@@ -139,6 +144,7 @@ impl QualityMonitor {
     /// Counts the malformed records of a request that was decoded on its own. Its batches must be
     /// passed to [`Self::observe_events`].
     pub fn observe_request(&mut self, counts: IntakeCounts) {
+        // A request's counts start at zero, so there are no earlier ones to subtract.
         self.counts = None;
         self.observe_malformed(counts);
     }
@@ -170,6 +176,7 @@ impl QualityMonitor {
 
         let now = self.clock.latest.unwrap_or(time);
         let change = QualityChange::Ahead { seconds: self.furthest };
+        // Strays are recognized afterwards, several at once. Any other step is one normal record.
         self.strays.observe(stray_count.max(1), stray_count, now, change, &mut self.issues);
     }
 

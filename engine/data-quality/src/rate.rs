@@ -75,6 +75,7 @@ pub(super) enum RateOutcome {
 pub(super) struct RateDetector {
     bets: Vec<Bet>,
     tolerated: f64,
+    /// The mean wealth of the bets that an alarm requires.
     threshold: f64,
     /// The number of entities that must show a change.
     breadth: usize,
@@ -82,6 +83,7 @@ pub(super) struct RateDetector {
     active: bool,
     /// The distinct entities with violations in the current run, up to `breadth`.
     entities: Vec<u64>,
+    /// Whether an alarm is ongoing. The bets then pause, and only `recovery` is updated.
     alarmed: bool,
     recovery: RecoveryWindow,
 }
@@ -166,7 +168,8 @@ impl RateDetector {
     }
 
     fn bet(&mut self, is_violation: bool, time: Timestamp) {
-        // Cap the wealth, because any excess would only delay recovery.
+        // At this cap, one bet alone lifts the mean to the threshold. More wealth would only take
+        // longer to lose once the violations stop.
         let max_wealth = self.threshold * self.bets.len() as f64;
         self.active = false;
 
@@ -212,6 +215,7 @@ impl RateDetector {
 
 /// Returns a 99.7% Poisson upper bound on the rate behind `cases` out of `seen`.
 pub(super) fn rate_upper_bound(cases: usize, seen: usize) -> f64 {
+    // The count plus about three standard deviations, padded so that no cases still give 6.
     let k = cases as f64;
     (k + 3.0 + 3.0 * (k + 1.0).sqrt()) / (seen as f64).max(1.0)
 }

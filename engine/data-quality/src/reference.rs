@@ -1,4 +1,8 @@
 //! Collects a source's baseline and derives the checks from it.
+//!
+//! A field is identified by its *bit* in a presence mask: first the typed fields of the event
+//! class, then other logged fields from `FIRST_EXTRA`. A record's *kind*, such as a rejected TCP
+//! connection, decides which fields it should have.
 
 use super::check::{Check, Condition, ValueRange};
 use super::fields::{
@@ -62,6 +66,7 @@ pub(super) struct Shape {
 #[derive(Clone, Debug)]
 struct KindStats {
     records: u32,
+    /// The number of records that have each field, by bit.
     present: [u32; FIRST_EXTRA + MAX_EXTRA_FIELDS],
 }
 
@@ -88,17 +93,21 @@ pub(super) struct BaselineBuilder {
     records: usize,
     kinds: BTreeMap<u64, KindStats>,
     all: KindStats,
+    /// The values of each typed field, by bit.
     values: Vec<Vec<Reading>>,
+    /// The greatest lag behind the latest event time, in seconds.
     behind: f64,
     times: Vec<u64>,
     entities: BTreeSet<u64>,
+    /// The names of the fields from `FIRST_EXTRA` on.
     names: Vec<Text>,
 }
 
 /// The shapes and checks derived from a baseline.
 pub(super) struct Baseline {
     pub shapes: Vec<(u64, Shape)>,
-    /// The shape of an unknown kind: only the kind-determining fields, one of which may be missing.
+    /// The shape of a kind that the baseline did not have. It expects only the fields that
+    /// determine the kind, because losing one of them makes a record's kind unknown.
     pub other: Shape,
     pub checks: Vec<Check>,
     pub names: Vec<Text>,
@@ -184,7 +193,7 @@ impl BaselineBuilder {
         self.records >= REFERENCE_SIZE
     }
 
-    /// Returns the number of entities that must show a change.
+    /// Returns the number of entities that must show a change: a third of them, within limits.
     fn breadth(&self) -> usize {
         (self.entities.len() / 3).clamp(1, MIN_ENTITIES)
     }
@@ -232,8 +241,8 @@ impl BaselineBuilder {
         }
     }
 
-    /// Returns a kind's shape, taking the kind-determining fields from all records. A record that
-    /// lacks its protocol belongs to a different kind.
+    /// Returns a kind's shape, but judges the kind-determining fields over all records. A record
+    /// that lacks its protocol belongs to a different kind, within which that would look normal.
     fn shape(&self, kind: &KindStats) -> Shape {
         let mut shape = kind.shape();
         let overall = self.all.shape();
@@ -283,6 +292,7 @@ impl BaselineBuilder {
         let PresenceStats { records, missing, min_share } =
             self.presence(bit, shapes, |shape| shape.frequent);
         if records > 0 {
+            // A violation is an absence, so this is the complement of the least tolerated presence.
             let tolerated = 1.0 - VANISHED * min_share;
             let condition = Condition::Vanished { before: missing as f64 / records as f64 };
             planned.push(PlannedCheck { bit, condition, tolerated });
@@ -311,11 +321,13 @@ impl BaselineBuilder {
             seen,
             now: ValueRange::EMPTY,
         };
-        // A new exchangeable value is the maximum with probability 1/(n + 1), as for the minimum.
+        // Without any change, a new value exceeds n earlier ones with probability 1/(n + 1). The
+        // factor 2 adds the same chance of falling below them.
         let tolerated = (TOLERANCE_FACTOR * 2.0 / (amounts.len() + 1) as f64).max(OUTSIDE);
         planned.push(PlannedCheck { bit, condition, tolerated });
 
         if !self.has_few_entities() {
+            // Leave out 1% of the values at each end.
             let edge = amounts.len() / 100;
             let condition =
                 Condition::Shifted { low: amounts[edge], high: amounts[amounts.len() - 1 - edge] };
@@ -366,6 +378,7 @@ impl BaselineBuilder {
         let condition = Condition::Backwards { limit, usual: self.behind, max: 0.0 };
         planned.push(PlannedCheck { bit: BEHIND_BIT, condition, tolerated: BACKWARDS });
 
+        // Time is checked for getting stuck only if it was not already nearly constant.
         let mut counts: BTreeMap<u64, usize> = BTreeMap::new();
         for &time in &self.times {
             *counts.entry(time).or_default() += 1;

@@ -1,4 +1,9 @@
 //! Turns events into the features of one host or account.
+//!
+//! A feature is summed over two windows, the last hour and the last six hours, which move in steps
+//! of ten minutes. A key, such as an address or a service, is *new* at the entity's first use of it
+//! and *young* for the next twelve hours. An external destination is *rare* while few hosts of the
+//! site have used it, and a *call* is a connection to it.
 
 use crate::counter::Counter;
 use crate::features::host::{RARE_MB, RARE_MINUTES, RARE_NAME_DATA, RARE_NAMES};
@@ -24,7 +29,8 @@ const MAX_DOMAINS: usize = 2;
 /// The most that one event adds to a counter, so that sums stay finite.
 const MAX_AMOUNT: f32 = 1e9;
 
-/// The lead from which an external source is blamed for a host's inbound activity.
+/// The lead in the majority vote from which one external source is blamed for a host's inbound
+/// activity.
 const MIN_ATTACKER_LEAD: u16 = 5;
 
 /// The kinds of keys in [`SeenKeys`].
@@ -43,11 +49,13 @@ enum Key {
 }
 
 impl Key {
+    /// Hashes `value` together with its kind, because all kinds share one set of seen keys.
     const fn hash(self, value: u64) -> u64 {
         mix64(value ^ (self as u64) << 56)
     }
 }
 
+/// Returns the key of a service, which is a host and a port.
 fn service(endpoint: &Endpoint) -> u64 {
     endpoint.host.hash64().wrapping_add(endpoint.port.unwrap_or(0).into())
 }
@@ -76,10 +84,12 @@ fn megabytes(bytes: Option<u64>) -> f32 {
 /// A host's contact with one rare address.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct AddressContact {
+    /// The low 32 bits of the address's hash.
     key: u32,
     /// The minute of the last call, and the minutes between it and the call before.
     minute: i32,
     gap: u16,
+    /// The megabytes sent to the address.
     sent: Counter,
     /// Distinct minutes, distinct steps, and calls whose gap resembles the previous gap.
     calls: [Counter<u8>; 3],
@@ -97,7 +107,7 @@ impl AddressContact {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct DomainContact {
     key: u32,
-    /// New names, and the data in them.
+    /// The number of new names, and the information in them in hundreds of bits.
     names: [Counter; 2],
 }
 
@@ -132,12 +142,14 @@ pub(crate) struct Activity {
 
 const fn counter_count(kind: Kind) -> usize {
     match kind {
+        // The features from `RARE_MB` on are counted per destination, in the contacts.
         Kind::Host => RARE_MB,
         Kind::Account => kind.features().len(),
     }
 }
 
-/// Returns the slot with `key`. A missing one is added, or replaces the least active.
+/// Returns the index of the slot for which `has_key` holds. If there is none, it adds a default
+/// slot, whose key the caller must set, and evicts the least active one to stay within `limit`.
 fn find_or_add_slot<T: Default>(
     slots: &mut Vec<T>,
     limit: usize,
@@ -149,6 +161,7 @@ fn find_or_add_slot<T: Default>(
     }
 
     if slots.len() >= limit {
+        // Floats that are not negative sort like their bits.
         let least = (0..slots.len()).min_by_key(|index| activity(&slots[*index]).to_bits());
         slots.remove(least.unwrap_or(0));
     }
@@ -191,6 +204,7 @@ impl Activity {
 
         if let hours @ 1.. = to / HOUR - from / HOUR {
             self.seen.age(hours);
+            // Old votes fade, so that a new attacker can take the lead.
             self.attacker.lead /= 2;
         }
     }
@@ -257,11 +271,13 @@ impl Update<'_> {
         self.touched |= 1 << feature;
     }
 
+    /// Records a use of a key and returns its age. Every key is old until the entity has settled.
     fn touch(&mut self, key: Key, value: u64) -> Age {
         let age = self.activity.seen.touch(key.hash(value));
         if self.is_settled { age } else { Age::Old }
     }
 
+    /// Records a use of a key, adds 1 to `feature` if the key is new, and returns its age.
     fn count_new(&mut self, feature: usize, key: Key, value: u64) -> Age {
         let age = self.touch(key, value);
         if age == Age::New {
@@ -297,6 +313,7 @@ impl Update<'_> {
             self.add(host::SENT_MB, sent);
             self.call(Key::Address.hash(target.host.hash64()), sent);
         } else if !flow.state.is_failed() && sent + received > 0.0 {
+            // An internal service counts as used only if data was exchanged with it.
             let age = self.count_new(host::NEW_SERVICES, Key::Service, service(target));
             if age == Age::New && target.port.is_some_and(|port| ADMIN_PORTS.contains(&port)) {
                 self.add(host::NEW_ADMIN_SERVICES, 1.0);
@@ -311,6 +328,7 @@ impl Update<'_> {
     fn call(&mut self, hash: u64, sent: f32) {
         let key = hash as u32;
         match self.touch_rare(hash) {
+            // The address is not rare, so its contact, if any, is dropped.
             None => return self.activity.addresses.retain(|address| address.key != key),
             Some(Age::Old) => return,
             Some(Age::New) => self.add(host::NEW_ADDRESSES, 1.0),
@@ -330,6 +348,7 @@ impl Update<'_> {
         address.sent.add(now, self.at, sent);
         self.touched |= 1 << RARE_MB;
 
+        // Calls count at most once a minute, and those that arrive out of order not at all.
         let minute = (self.event.time.secs() / 60).clamp(0, i32::MAX.into()) as i32;
         if minute <= address.minute {
             return;
@@ -340,12 +359,13 @@ impl Update<'_> {
             gap.is_some_and(|gap| gap.max(address.gap).div_ceil(2) <= gap.min(address.gap));
         let is_new_step = minute / 10 != address.minute / 10;
 
+        // Whether the call adds to each of the three counters in `address.calls`.
         let counts = [true, is_new_step, is_steady];
         for (index, counter) in address.calls.iter_mut().enumerate() {
             if !counts[index] {
                 continue;
             }
-            // A window of six hours has 360 minutes, so only invalid state can overflow a bucket.
+            // A bucket is a `u8` that counts at most 60 minutes, so only invalid state fills it.
             if counter.is_within(254.0) {
                 counter.add(now, self.at, 1);
             }
@@ -371,7 +391,8 @@ impl Update<'_> {
         let key = hash as u32;
         match self.touch_rare(hash) {
             None => return self.activity.domains.retain(|domain| domain.key != key),
-            // The first name says nothing, and most rare domains never get a second.
+            // Only young domains are tracked, and only from their second query: one name is no sign
+            // of a tunnel, and most rare domains never get another.
             Some(Age::Old | Age::New) => return,
             Some(Age::Young) => {}
         }
@@ -386,6 +407,7 @@ impl Update<'_> {
         let DomainContact { key: stored, names: [names, data] } = &mut slots[index];
         *stored = key;
         names.add(now, self.at, 1.0);
+        // Bits per character times the length, in hundreds of bits.
         data.add(now, self.at, entropy(name) * name.len() as f32 / 100.0);
         self.touched |= 1 << RARE_NAMES | 1 << RARE_NAME_DATA;
     }

@@ -1,4 +1,6 @@
 //! A sum over two sliding windows: the last hour, in steps, and the last six hours, in hours.
+//!
+//! A step is ten minutes. Every pair of values has the short window first.
 
 use crate::time::{HOUR, Step};
 use serde::{Deserialize, Serialize};
@@ -9,7 +11,8 @@ const BUCKETS: i32 = 6;
 /// The length of each window in hours.
 pub(crate) const SPAN_HOURS: [u8; 2] = [1, 6];
 
-/// Both windows end at a step that the owner of the counter tracks.
+/// One ring of six buckets per window. The counter does not store the step at which its windows
+/// end: its owner passes that in.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Counter<T = f32>([[T; BUCKETS as usize]; 2]);
 
@@ -19,7 +22,7 @@ const fn buckets(step: Step) -> [i32; 2] {
 }
 
 impl<T: Copy + Default + Add<Output = T> + Into<f32>> Counter<T> {
-    /// Moves the end of the windows forward.
+    /// Moves the end of the windows forward, and clears the buckets that are reused.
     pub(crate) fn advance(&mut self, from: Step, to: Step) {
         for ((ring, from), to) in self.0.iter_mut().zip(buckets(from)).zip(buckets(to)) {
             for bucket in from + 1..=to.min(from + BUCKETS) {

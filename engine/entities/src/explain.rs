@@ -1,4 +1,7 @@
 //! Explains the verdict on a window in numbers, and verifies it against the stored models.
+//!
+//! A row describes one host or account, with a column per feature and window. A column's *excess*
+//! is the logarithm of the factor by which it exceeds its own past and its peers.
 
 use crate::level::bound;
 use crate::models::{Decision, Models};
@@ -11,7 +14,8 @@ use domain::{
 };
 use formatting::number;
 
-/// The highest score of a window. Tails beyond it are extrapolations that rank nothing.
+/// The highest score of a window. A score is a tail: −log10 of the expected false incidents per
+/// entity and day. Higher ones are extrapolated too far to rank findings by.
 const MAX_SCORE: f32 = 9.0;
 
 impl Column {
@@ -56,7 +60,8 @@ fn contributions(row: &Row) -> Vec<Contribution> {
     columns.map(|index| contribution(&row.columns[index])).collect()
 }
 
-/// Builds the stored verdict on a flagged row, which an event of a batch raised in `column`.
+/// Builds the stored verdict on a flagged row. The event at `index` in `batch` raised the row's
+/// `column`, and `bundle` is the ID of the models that voted.
 pub(crate) fn example(
     row: &Row,
     column: usize,
@@ -105,8 +110,8 @@ pub fn verify(models: &Models, row: &Row, verdict: &Verdict) -> Verification {
     Verification { scores: scores.collect(), inputs: row.inputs_hash() == verdict.inputs }
 }
 
-/// Returns the changes that would make a row benign under any budget: the columns that are a
-/// multiple of their baselines return to them.
+/// Returns the changes that would make a row benign under any false-incident budget. A row alerts
+/// only if some column reaches `MIN_EXCESS`, so each such column is lowered to its baseline.
 pub fn dossier(row: &Row) -> Dossier {
     let changes = strongest(row)
         .into_iter()

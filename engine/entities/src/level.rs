@@ -10,6 +10,7 @@ pub(crate) const SCALE: f32 = 16.0;
 
 /// The greatest value of each level.
 const BOUNDS: [f32; 256] = {
+    // This is e^(1/16), the factor from one level to the next.
     const RATIO: f64 = 1.064_494_458_917_859_3;
 
     let mut bounds = [0.0; 256];
@@ -23,6 +24,7 @@ const BOUNDS: [f32; 256] = {
     bounds
 };
 
+/// Returns the lowest level whose bound is at least `value`, or else the highest level.
 pub(crate) fn level(value: f32) -> Level {
     BOUNDS.partition_point(|bound| *bound < value).min(Level::MAX.into()) as Level
 }

@@ -1,5 +1,10 @@
 //! The three voters for each kind of entity: an isolation forest, the residual of a PCA and a
 //! Gaussian mixture. They learn which excesses are common, from the peaks of clean blocks.
+//!
+//! A *block* is six hours of one entity, and is *clean* if it did not alert. An *excess* is the
+//! logarithm of the factor by which a column exceeds its baseline, and a row's *length* is the
+//! Euclidean norm of its excesses. Calibration turns each voter's score into a *tail*: −log10 of
+//! the false incidents per entity and day that score at least as high.
 
 mod calibration;
 mod mixture;
@@ -20,7 +25,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The columns for each principal component.
+/// The PCA keeps one principal component for this many columns.
 const COLUMNS_PER_COMPONENT: usize = 12;
 
 /// The least rise in a row's length that makes an incident ten times as rare.
@@ -68,6 +73,7 @@ impl Voters {
         let blocks = rows.len();
         rows.retain(|row| length(row) > 0.0);
 
+        // Drop the extreme rows, so that the voters do not learn an unreported attack as normal.
         let lengths = rows.iter().map(|row| length(row)).collect();
         let coarse = Calibration::fit(lengths, blocks, LENGTH_QUANTILE, MIN_DECADE);
         rows.retain(|row| coarse.tail(length(row)) < EXTREME_TAIL);
@@ -88,6 +94,9 @@ impl Voters {
 
         for detector in DetectorKind::PER_WINDOW {
             let scores = rows.iter().filter_map(|row| voters.score(detector, row).value());
+            // `MIN_DECADE` is a length, and must be converted to each voter's scale. The PCA's
+            // score is a distance too, the mixture divides distances by at least √(2 ·
+            // `MIN_VARIANCE`), and the forest's score only ranges from 0 to 1.
             let min_decade = match detector {
                 DetectorKind::Pca => MIN_DECADE,
                 DetectorKind::Mixture => MIN_DECADE / (2.0 * mixture::MIN_VARIANCE).sqrt(),
@@ -177,6 +186,7 @@ impl Models {
             Vote { detector, ballot }
         });
 
+        // The second highest tail is the highest that two voters reach.
         tails.sort_by(|a, b| b.total_cmp(a));
         let tail = tails.get(1).copied();
         Decision { votes, tail, is_flagged: tail.is_some_and(|tail| tail >= threshold) }

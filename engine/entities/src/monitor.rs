@@ -1,4 +1,7 @@
 //! The state machine of entity-window detection, for all sites of a node.
+//!
+//! A *row* holds an entity's counts over the last hour and six hours, and its *length* measures how
+//! far they exceed their baselines. Baselines are kept in *blocks* of six hours.
 
 use crate::Error;
 use crate::explain;
@@ -27,8 +30,8 @@ const STATE_FORMAT: u8 = 1;
 /// The growth in a row's length after which an entity alerts again within the same hour.
 const REALERT_LENGTH: f32 = 1.0;
 
-/// The distance below the threshold at which signals begin. They are then about three times as
-/// frequent as the budget's false incidents.
+/// The distance below the alert threshold at which weak signals begin. The scale is log10 of
+/// rarity, so they are about three times as frequent as the budget's false incidents.
 const SIGNAL_MARGIN: f32 = 0.5;
 
 /// A window that the voters must score.
@@ -113,6 +116,7 @@ impl Monitor {
         self.snapshot = snapshot.map(|snapshot| (Arc::new(snapshot), Vec::new()));
     }
 
+    /// Replaces the released blocks, and recomputes the baselines of their entities.
     pub fn set_released(&mut self, released: Arc<ReleasedWindows>) {
         if Arc::ptr_eq(&self.released, &released) {
             return;
@@ -145,6 +149,8 @@ impl Monitor {
                 continue;
             }
 
+            // This waits for the site's first event, because the inherited baselines must be moved
+            // to its event time.
             if let Some((snapshot, offered)) = &mut self.snapshot
                 && !offered.contains(&batch.site)
             {
@@ -190,18 +196,21 @@ impl Monitor {
         self.counts.alerts += 1;
         let site = self.sites.get_mut(&batch.site);
         if let Some(profile) = site.and_then(|site| site.profiles.get_mut(row.entity)) {
+            // Keep the attack out of the baseline, and alert again only if it grows.
             profile.taint();
             profile.min_length = profile.min_length.max(length(&row.excesses()) + REALERT_LENGTH);
         }
 
         let bundle = candidate.models.bundle.id();
         let mut example = explain::example(row, *column, &decision, batch, candidate.event, bundle);
+        // If the alert is labelled a false positive, `ReleasedWindows` reads the block back.
         example.replay.categories.push(*block as u64);
         let class = row.columns[*column].feature.class;
         Some(WindowAlert { entity: suspect.clone(), class, example })
     }
 
     /// Returns a signal if the `scores` fall short of the threshold by less than [`SIGNAL_MARGIN`].
+    /// Its strength runs from 1 at the margin to 10 just below the threshold.
     pub fn weak_signal(
         &self,
         batch: &EventBatch,
@@ -275,6 +284,8 @@ impl Monitor {
         if !profile.is_valid() {
             return Err(Error::Invalid("state"));
         }
+        // Checkpoints do not say whether an entity was confirmed to exist, which protects it from
+        // eviction. An established one counts as confirmed.
         site.profiles
             .insert(EntityId(entry.key), profile.now(), profile.is_established, || profile);
         Ok(())

@@ -35,13 +35,15 @@ pub(crate) fn is_service_account(name: &str) -> bool {
     ];
     const PREFIXES: [&str; 6] = ["svc", "sa-", "sa_", "systemd-", "dwm-", "umfd-"];
 
+    // Drop the domain of `CORP\name`. Windows machine accounts end in `$`.
     let name = name.rsplit('\\').next().unwrap_or(name).to_ascii_lowercase();
     name.ends_with('$')
         || SYSTEM.contains(&name.as_str())
         || PREFIXES.iter().any(|prefix| name.starts_with(prefix))
 }
 
-/// Returns an account's working hours and peaks as a point.
+/// Returns an account's coordinates for clustering: 0.5 or 0 for each hour of the day, by whether
+/// it is usually active then, followed by the natural logarithms of its peaks.
 fn point(profile: &Profile) -> Vec<f32> {
     let hours = (0..24).map(|hour| (profile.usual_hours >> hour & 1) as f32 / 2.0);
     let peaks = &profile.own.as_flattened()[..Kind::Account.width()];
@@ -67,6 +69,8 @@ pub(crate) fn cluster_accounts<'a>(
         .filter(|(_, profile)| profile.kind == Kind::Account && profile.group != SERVICE_GROUP);
     let (services, mut people): (Vec<_>, Vec<_>) =
         accounts.partition(|(_, profile)| profile.usual_hours.count_ones() >= SERVICE_HOURS);
+    // IDs are hashes, so the first points are a sample that does not depend on the order of
+    // arrival.
     people.sort_by_key(|(id, _)| *id);
 
     let points: Vec<Vec<f32>> = people.iter().map(|(_, profile)| point(profile)).collect();
@@ -76,6 +80,7 @@ pub(crate) fn cluster_accounts<'a>(
         sizes[cluster] += 1;
     }
 
+    // The groups of clusters are numbered after the two fixed groups.
     let group = |cluster: usize| match sizes[cluster] {
         MIN_CLUSTER.. => SERVICE_GROUP + 1 + cluster as u8,
         _ => DEFAULT_GROUP,
@@ -109,12 +114,14 @@ impl PeerBaselines {
         for profile in profiles {
             let greatest = profile.greatest();
             groups.entry((profile.kind, profile.group)).or_default().push(greatest);
+            // Members of a cluster also count for the default group, which stands for all people.
             if profile.group > SERVICE_GROUP {
                 groups.entry((profile.kind, DEFAULT_GROUP)).or_default().push(greatest);
             }
         }
 
-        // The greatest member never counts, or an attacker in a small group would excuse itself.
+        // A lone member would be its own baseline, so an attacker would excuse itself. With two or
+        // more, the percentile rounds down and leaves the greatest member out.
         groups.retain(|_, members| members.len() > 1);
         let baselines = groups
             .into_iter()
@@ -129,6 +136,7 @@ impl PeerBaselines {
         }
     }
 
+    /// Returns the baseline of the profile's group, or zeros if the group has none.
     pub(crate) fn of(&self, profile: &Profile) -> &Levels {
         const NONE: Levels = [[0; 2]; crate::features::MAX_FEATURES];
         self.0.get(&(profile.kind, profile.group)).unwrap_or(&NONE)

@@ -27,14 +27,17 @@ impl Default for Popularity {
 }
 
 impl Popularity {
-    /// Returns the number of a key's page and its slot, which becomes the most recently used.
+    /// Returns the number of a key's page and its slot, which becomes the most recently used. An
+    /// unknown key replaces the least recently used one, with a count of 0.
     fn slot(&mut self, hash: u64) -> (u16, &mut u32) {
+        // Separate bits of the hash select the page, the bucket and the fingerprint.
         let number = (hash >> 48) as usize % PAGES;
         let page = self.pages[number].get_or_insert_default();
         let bucket = &mut page[(hash >> 32) as usize % BUCKETS_PER_PAGE];
 
         let fingerprint = hash as u32 & !COUNT;
         let way = bucket.iter().position(|slot| slot & !COUNT == fingerprint);
+        // A bucket is ordered by recency. Move the key's slot, or else the last one, to the front.
         bucket[..=way.unwrap_or(WAYS - 1)].rotate_right(1);
         if way.is_none() {
             bucket[0] = fingerprint;
@@ -50,6 +53,7 @@ impl Popularity {
 
     pub(crate) fn add_host(&mut self, hash: u64) {
         let (page, slot) = self.slot(hash);
+        // The count saturates, so that it cannot carry into the fingerprint.
         *slot += u32::from(*slot & COUNT < COUNT);
         self.changed.insert(page);
     }
@@ -75,10 +79,12 @@ impl Popularity {
     /// Adds the counts of a page from a model bundle, without lowering any.
     pub(crate) fn merge(&mut self, number: u16, page: &Page) {
         for (bucket, slots) in (0u64..).zip(page) {
+            // Each key moves to the front of its bucket, so going backwards keeps their order.
             for known in slots.iter().rev().filter(|slot| *slot & COUNT > 0) {
                 // The position and the fingerprint are all that `slot` reads of a hash.
                 let hash = u64::from(number) << 48 | bucket << 32 | u64::from(*known);
                 let (page, slot) = self.slot(hash);
+                // The fingerprints are equal, so this compares the counts.
                 *slot = (*slot).max(*known);
                 self.changed.insert(page);
             }

@@ -1,4 +1,7 @@
 //! The state of one host or account: its windows, and the peaks that they reached in the past.
+//!
+//! Time is counted in steps of ten minutes. A *column* is one feature over one of the two windows,
+//! and a *level* is its value on a logarithmic scale. A block is *clean* unless it is tainted.
 
 use crate::activity::Activity;
 use crate::features::{Kind, MAX_FEATURES};
@@ -36,6 +39,7 @@ pub(crate) fn raise(levels: &mut Levels, other: &Levels) {
 /// The peaks of an entity's windows in one block of six hours.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Block {
+    /// The number of blocks since the Unix epoch.
     pub number: i32,
     pub peaks: Levels,
     /// A bit for each of the six hours with activity.
@@ -48,6 +52,7 @@ pub(crate) struct Block {
 pub(crate) struct Profile {
     pub kind: Kind,
     pub activity: Activity,
+    /// The step at which the entity first appeared.
     first: Step,
     /// Oldest first, and never empty.
     blocks: Vec<Block>,
@@ -55,12 +60,14 @@ pub(crate) struct Profile {
     pub own: Levels,
     /// The levels that columns must exceed to be checked again in this hour.
     triggers: Levels,
-    /// The length that a row must reach to be scored again in this hour.
+    /// How far the columns together must exceed their baselines to be scored again in this hour, as
+    /// the Euclidean length of their excesses.
     pub min_length: f32,
     /// A bit for each hour of the day that is usual for the entity.
     pub usual_hours: u32,
-    /// The last block that overlaps a window that alerted.
+    /// The last block that overlaps a window that alerted, or -1 if there is none.
     tainted_until: i32,
+    /// The peer group. Those above `SERVICE_GROUP` are clusters of similar accounts.
     pub group: u8,
     /// Whether the host answers DNS queries, so that its own queries are those of its clients.
     pub is_resolver: bool,
@@ -116,6 +123,7 @@ impl Profile {
 
         if to / HOUR != from / HOUR {
             for feature in 0..self.kind.features().len() {
+                // A trigger must be exceeded, so it lies one level below the required growth.
                 let trigger = |value| level(value).saturating_add(TRIGGER_LEVELS - 1);
                 self.triggers[feature] = self.activity.values(feature).map(trigger);
             }
@@ -152,6 +160,7 @@ impl Profile {
         self.usual_hours = self.usual_hours_before(current);
     }
 
+    /// Clears the taint of each run of consecutive tainted blocks that includes a `released` one.
     fn release(&mut self, released: &[i32]) {
         let is_run = |earlier: &Block, later: &Block| {
             earlier.is_tainted && later.is_tainted && earlier.number + 1 == later.number
@@ -161,6 +170,7 @@ impl Profile {
                 for block in run.iter_mut() {
                     block.is_tainted = false;
                 }
+                // An alert also taints the following block, which may not have started yet.
                 if run.iter().any(|block| block.number + 1 >= self.tainted_until) {
                     self.tainted_until = -1;
                 }
@@ -196,8 +206,9 @@ impl Profile {
         levels
     }
 
-    /// Returns the baseline, raised by the last two blocks even if they alerted: what a tenth of
-    /// the peers begin to do is no longer unusual.
+    /// Returns the levels that the entity contributes to its peer group's baseline: its own, raised
+    /// by the last two blocks even if they alerted. The group's baseline is the 90th percentile, so
+    /// what a tenth of the peers begin to do is no longer unusual.
     pub(crate) fn greatest(&self) -> Levels {
         let mut levels = self.own;
         for block in self.blocks.iter().rev().take(2) {
@@ -206,12 +217,13 @@ impl Profile {
         levels
     }
 
+    /// Returns whether the current hour is usual. All hours are, until some have been learned.
     pub(crate) fn is_usual_hour(&self) -> bool {
         self.usual_hours == 0 || self.usual_hours >> (self.now() / HOUR % 24) & 1 == 1
     }
 
-    /// Records the values of the `touched` features. Returns a bit for each column that has grown
-    /// enough to be checked.
+    /// Records the peaks of the features whose bits are set in `touched`. Returns a bit for each
+    /// column that has grown enough to be checked, at `2 * feature + window`.
     pub(crate) fn record(&mut self, mut touched: u32) -> u64 {
         let hour = self.now() / HOUR % 6;
         let Some(block) = self.blocks.last_mut() else { return 0 };
@@ -245,7 +257,8 @@ impl Profile {
         }
     }
 
-    /// Moves the profile back by whole weeks, so that it ends before `now`.
+    /// Moves the profile back by whole weeks, so that it ends before `now`. Whole weeks preserve
+    /// its weekdays and hours.
     pub(crate) fn rebase(&mut self, now: Step) {
         const WEEK: Step = 7 * BLOCKS_PER_DAY * BLOCK;
         let shift = ((self.now() - now).max(0) + WEEK - 1) / WEEK * WEEK;

@@ -35,6 +35,7 @@ impl SeenKeys {
     pub(crate) fn touch(&mut self, hash: u64) -> Age {
         self.buckets.resize(BUCKETS, [0; WAYS]);
         let bucket = &mut self.buckets[(hash >> 32) as usize % BUCKETS];
+        // A fingerprint of 0 would match a free slot, so it becomes the next higher one.
         let fingerprint = (hash as u16 & !YOUTH).max(YOUTH + 1);
 
         let Some(way) = bucket.iter().position(|slot| slot & !YOUTH == fingerprint) else {
@@ -48,6 +49,7 @@ impl SeenKeys {
         age
     }
 
+    /// Makes every key older by `hours`.
     pub(crate) fn age(&mut self, hours: i32) {
         let hours = hours.clamp(0, YOUTH.into()) as u16;
         for slot in self.buckets.as_flattened_mut() {

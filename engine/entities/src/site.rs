@@ -1,5 +1,9 @@
 //! The windows, baselines and models of one site. Sites share nothing, because their private
 //! addresses may overlap.
+//!
+//! Time is counted in steps of ten minutes and blocks of six hours. A *row* has two adjacent
+//! columns per feature, for the last hour and the last six hours. Its *length* measures how far
+//! they exceed their baselines.
 
 mod clock;
 mod routing;
@@ -30,7 +34,8 @@ pub struct Window {
     pub row: Row,
     /// The column that the event raised furthest.
     pub column: usize,
-    /// The block that an alert keeps out of the baseline. A long connection starts before it.
+    /// The block that an alert keeps out of the baseline. It cannot be derived from the event's
+    /// time, because a long connection may have started in an earlier block.
     pub block: i32,
     /// The entity that a finding would be about: the window's owner, or its attacker.
     pub suspect: Entity,
@@ -43,6 +48,7 @@ pub(crate) struct Pass<'a> {
     pub wall: Step,
     /// The blocks of each entity that analysts labelled as benign.
     pub released: &'a BTreeMap<EntityId, Vec<i32>>,
+    /// The output: the windows that the event made stand out.
     pub windows: Vec<Window>,
     /// Whether the event was too old or too far ahead to count.
     pub is_skipped: bool,
@@ -63,6 +69,7 @@ pub(crate) struct Site {
     /// The events that were too old or too far ahead to count.
     pub skipped: u64,
     peers: PeerBaselines,
+    /// An external destination is rare until more hosts than this have used it.
     few_hosts: u8,
     clock: SiteClock,
     trained_at: Option<Step>,
@@ -89,6 +96,8 @@ impl Site {
 
     /// Returns the position of an entity's profile, which is created if necessary and possible.
     fn find(&mut self, pass: &Pass<'_>, subject: Subject) -> Option<usize> {
+        // The source of an unanswered event may be forged. A full table evicts such entities to
+        // make room for confirmed ones.
         let is_confirmed = !routing::is_unanswered(pass.event);
         if let Some(position) = self.profiles.position(subject.id) {
             if is_confirmed {
@@ -125,6 +134,8 @@ impl Site {
             // Sensors log a connection when it ends, with the time of its start.
             at = step(event.end_time()).min(profile.now());
         }
+        // Skip an event that is older than the longest window, or whose ID belongs to another kind
+        // of entity.
         if profile.now() - at >= BLOCK || profile.kind != subject.kind {
             pass.is_skipped = true;
             return;
@@ -155,7 +166,8 @@ impl Site {
     }
 }
 
-/// Returns an entity's window if one of the `grown` columns is a multiple of its baselines.
+/// Returns an entity's window if one of the `grown` columns is a multiple of its baselines. `grown`
+/// has a bit for each column.
 fn check(
     entity: EntityId,
     profile: &mut Profile,
@@ -175,7 +187,8 @@ fn check(
     let raised = grown
         .map(|index| (index, column(index)))
         .filter(|(_, column)| column.excess() >= MIN_EXCESS);
-    // Volume alone names a finding only if nothing more specific stands out.
+    // The chosen column gives the finding its class. Features of mere volume have the class
+    // `Anomaly`, so any other is preferred, then the greatest excess, then the first column.
     let is_specific = |column: &Column| column.feature.class != FindingClass::Anomaly;
     let (index, strongest) = raised.max_by_key(|(index, column)| {
         (is_specific(column), column.excess().to_bits(), std::cmp::Reverse(*index))
@@ -185,6 +198,8 @@ fn check(
     let has_specific =
         row.columns.iter().any(|column| is_specific(column) && column.excess() >= MIN_EXCESS);
     let length = length(&row.excesses());
+    // Skip a row that has barely grown since it was last scored. Also skip it if this event raised
+    // only volume while a specific column stands out, which would name the attack better.
     if length < profile.min_length || has_specific && !is_specific(&strongest) {
         return None;
     }
@@ -201,6 +216,7 @@ fn suspect(profile: &Profile, feature: usize, event: &Event) -> Option<Entity> {
     Some(match profile.kind {
         Kind::Account => Entity::User(event.user.clone()?),
         Kind::Host if !host::INBOUND.contains(&feature) => event.actor(),
+        // For inbound activity the host is the victim: blame the main source, or else all sources.
         Kind::Host if profile.activity.is_main_attacker(src?) => Entity::Host(src?.host.clone()),
         Kind::Host => Entity::crowd(Some(&dst?.host)),
     })

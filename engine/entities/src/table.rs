@@ -15,17 +15,20 @@ pub(crate) const MAX_ENTITIES: usize = 32_768;
 /// The slots that are inspected to make room for a new entity.
 const PROBES: usize = 8;
 
-/// The idle time after which an entity may be evicted, once it is established and before.
+/// The idle time after which an established entity, one known for a working day, may be evicted.
 const IDLE: Step = 7 * DAY;
+/// The same for an entity that is not yet established.
 const IDLE_WHILE_NEW: Step = 2 * HOUR;
 
 #[derive(Debug)]
 struct Slot {
     id: EntityId,
+    /// Whether the profile changed since the last checkpoint.
     is_changed: bool,
     /// Whether an event has shown that the entity exists. A forged address gets no answers.
     is_confirmed: bool,
-    /// The step until which the profile is known to be in use. It saves a cache miss per probe.
+    /// The step until which the entity cannot be idle. Keeping it here spares most probes a cache
+    /// miss on the boxed profile.
     used_until: Step,
     profile: Box<Profile>,
 }
@@ -45,8 +48,10 @@ impl Slot {
 /// neither erase the baselines of real hosts nor keep them out.
 #[derive(Debug, Default)]
 pub(crate) struct ProfileTable {
+    /// The position in `slots` of each entity ID.
     index: HashMap<u64, u32, BuildHasherDefault<KeyHasher>>,
     slots: Vec<Slot>,
+    /// The position, modulo the number of slots, at which the next eviction starts to probe.
     hand: usize,
     pub memory: MemoryBudget,
     /// The number of profiles that are of hosts.
@@ -109,6 +114,7 @@ impl ProfileTable {
 
     /// Frees one of the next few slots, if any is idle or must yield to a confirmed entity.
     fn evict(&mut self, now: Step, is_for_confirmed: bool) -> Option<usize> {
+        // Either an old entity or the new one is lost.
         self.dropped += 1;
 
         let count = self.slots.len();
@@ -124,6 +130,7 @@ impl ProfileTable {
         Some(position)
     }
 
+    /// Erases what has been learned about the entities whose IDs are selected.
     pub(crate) fn reset(&mut self, is_selected: &dyn Fn(u64) -> bool) {
         for Slot { profile, .. } in self.slots.iter_mut().filter(|slot| is_selected(slot.id.0)) {
             **profile = Profile::new(profile.kind, profile.now(), profile.group);

@@ -65,10 +65,12 @@ impl Subspace {
     pub fn fit(rows: ArrayView2<'_, f32>, components: usize) -> Self {
         let data = widen(rows);
         let mean = data.mean_axis(Axis(0)).unwrap_or_else(|| Array1::zeros(rows.ncols()));
+        // n distinct rows span at most n − 1 dimensions around their mean.
         let rank = distinct_rows(rows, components + 1).saturating_sub(1).min(rows.ncols());
         let data = DatasetBase::from(data);
 
-        // The iterative solver fails if it is asked for more components than the rows have.
+        // The iterative solver fails if it is asked for more components than the rows have, and
+        // `rank` is only an upper bound. Ask for fewer until the result is valid.
         let fitted = (1..=rank).rev().find_map(|count| {
             let pca = Pca::params(count).fit(&data).ok()?;
             let components = narrow(pca.components());
@@ -143,7 +145,7 @@ impl Logistic {
         let data = Dataset::new(widen(rows), Array1::from(positive.to_vec()));
         let model = LogisticRegression::new().max_iterations(MAX_ITERATIONS).fit(&data).ok()?;
 
-        // linfa chooses its positive class by frequency.
+        // linfa chooses its positive class by frequency. If it chose `false`, negate the model.
         let sign = if model.labels().pos.class { 1.0 } else { -1.0 };
         let weights = model.params().iter().map(|weight| (sign * weight) as f32).collect();
         Some(Self { weights, intercept: (sign * model.intercept()) as f32 })

@@ -1,4 +1,7 @@
 //! Converts a voter's scores into expected false incidents, and defines the budget for them.
+//!
+//! A *tail* is −log10 of the false incidents per entity and day, so 2 means one in 100 days. It is
+//! fitted on *blocks*: the peaks of one entity in six hours.
 
 use crate::features::Kind;
 use crate::time::BLOCKS_PER_DAY;
@@ -63,8 +66,9 @@ impl fmt::Display for IncidentBudget {
 /// The fewest scores from which a tail is estimated.
 pub(super) const MIN_PEAKS: usize = 20;
 
-/// The extreme blocks for each false incident. The windows of one change overlap several blocks,
-/// and two voters must agree. On generated traffic, this still leaves most of the budget unused.
+/// The number of high-scoring blocks that are counted as one false incident. It exceeds 1 because
+/// the windows of one change overlap several blocks, and two voters must agree. On generated
+/// traffic, this still leaves most of the budget unused.
 const BLOCKS_PER_INCIDENT: f32 = 3.0;
 
 /// An exponential tail through two quantiles, which the greatest scores cannot move.
@@ -85,11 +89,14 @@ impl Calibration {
         let quantile = |share: f32| {
             scores.get((scores.len() as f32 * share) as usize).copied().unwrap_or_default()
         };
+        // Between the two quantiles, the share of higher scores falls from 0.5 to `1 - upper`.
+        // Scale their distance to a fall by a factor of ten.
         let decade = (quantile(upper) - quantile(0.5)) / (0.5 / (1.0 - upper)).ln() * LN_10;
 
-        // Few scores say little about the tail, or about how often it is reached.
+        // Few scores say little about the tail, so assume a heavier and more frequent one.
         let count = scores.len().max(MIN_PEAKS);
         let min_decade = if scores.len() < MIN_PEAKS { 2.0 * min_decade } else { min_decade };
+        // The blocks per entity and day that score above the median.
         let per_day = 0.5 * count as f32 / blocks.max(count) as f32 * BLOCKS_PER_DAY as f32;
 
         Self {

@@ -29,10 +29,12 @@ impl Component {
 
         let means = members.mean_axis(Axis(0))?;
         let variances = members.var_axis(Axis(0), 0.0) + MIN_VARIANCE;
+        // Up to a constant, this is −ln of the component's weight times its density at the mean.
         let cost = variances.mapv(f32::ln).sum() / 2.0 - (members.nrows() as f32).ln();
         Some(Self { cost, columns: means.into_iter().zip(variances).collect() })
     }
 
+    /// Returns the negative log density of `row`, on the same scale as `cost`.
     fn cost_of(&self, row: &[f32]) -> f32 {
         let squared_distance: f32 = self
             .columns

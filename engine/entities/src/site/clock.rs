@@ -18,7 +18,8 @@ pub(super) struct SiteClock {
 
 impl SiteClock {
     /// Advances to the step of an event. Returns `false` if the event is implausibly far ahead: it
-    /// would move windows into the future, where no other event counts.
+    /// would move windows into the future, where no other event counts. `wall` is the time by the
+    /// node's own clock.
     pub(super) fn admit(&mut self, step: Step, wall: Step) -> bool {
         let now = *self.now.get_or_insert(step);
         self.behind = if step < now - DAY { self.behind + 1 } else { 0 };
@@ -32,6 +33,8 @@ impl SiteClock {
             return true;
         }
 
+        // A site whose time is close to the node's receives live events, which cannot come from the
+        // future. A replay of old logs is limited only by the confirmations.
         let is_live = (wall - DAY..=wall + HOUR).contains(&now);
         self.ahead = if step > now + DAY { self.ahead.saturating_add(1) } else { 0 };
         let is_in_future = is_live && step > wall + HOUR;

@@ -21,6 +21,7 @@ pub(super) struct Subject {
     pub new_group: Option<u8>,
 }
 
+/// Returns the subject for a host. It gets a new profile only if the event shows that it `exists`.
 fn host(endpoint: &Endpoint, exists: bool) -> Subject {
     let new_group = exists.then_some(DEFAULT_GROUP);
     Subject { id: EntityId(endpoint.host.hash64()), kind: Kind::Host, new_group }
@@ -37,6 +38,7 @@ pub(super) fn is_unanswered(event: &Event) -> bool {
 
 fn is_unicast(endpoint: &Endpoint) -> bool {
     let Host::Ip(ip) = endpoint.host else { return true };
+    // The netmask is unknown, so a private address that ends in 255 counts as a broadcast.
     let is_broadcast = matches!(ip, IpAddr::V4(v4) if v4.octets()[3] == 255 && v4.is_private());
     let is_global_broadcast = matches!(ip, IpAddr::V4(v4) if v4.is_broadcast());
     !(ip.is_multicast() || ip.is_unspecified() || is_broadcast || is_global_broadcast)
@@ -58,7 +60,8 @@ impl Site {
         }
     }
 
-    /// Returns whether a host is internal. Sites with public addresses mark theirs in flows.
+    /// Returns whether a host is internal, by its address or because it has a profile. The latter
+    /// covers a site's public addresses, which get profiles from flows that mark them as local.
     fn is_internal(&self, endpoint: &Endpoint) -> bool {
         endpoint.host.is_internal() || self.profiles.position(host(endpoint, false).id).is_some()
     }
@@ -67,16 +70,19 @@ impl Site {
         let to_internal = pass.event.is_dst_internal();
         if pass.event.is_src_internal() {
             self.update(pass, host(src, true), |update, traits| {
+                // A resolver's DNS traffic is that of its clients, not its own behavior.
                 if !(traits.is_resolver && dst.port == Some(DNS_PORT)) {
                     update.outbound(flow, dst, to_internal);
                 }
             });
         } else if to_internal {
+            // A failed connection creates no profile, because a scan also tries unused addresses.
             let target = host(dst, !flow.state.is_failed());
             self.update(pass, target, |update, _| update.inbound(src, dst.port));
         }
     }
 
+    /// Counts a query for its internal client, and marks the server that answered as a resolver.
     fn route_query(
         &mut self,
         pass: &mut Pass<'_>,
@@ -103,7 +109,8 @@ impl Site {
             && self.is_internal(server)
             && let Some(position) = self.find(pass, host(server, true))
         {
-            // An established host cannot hide its queries by answering one.
+            // A resolver's queries are not counted. Only a host that is still new can become one,
+            // or a compromised host could hide its queries by answering one.
             let profile = self.profiles.update(position);
             profile.is_resolver |= !profile.is_established;
         }
@@ -136,7 +143,7 @@ impl Site {
             return;
         };
 
-        // Every machine has a loopback address, so it identifies none.
+        // A loopback source means that the logon came from the destination itself.
         let source = if src.host.is_loopback() { dst } else { src };
         match (auth.outcome, event.is_src_internal() || self.is_internal(src)) {
             (AuthOutcome::Success, true) => {
@@ -151,7 +158,8 @@ impl Site {
                 });
             }
             (_, true) => {}
-            // The host's baseline begins before the first attack on it.
+            // Other logons from outside count nothing, but create the host's profile, so that its
+            // baseline begins before the first attack on it.
             _ => self.update(pass, host(dst, true), |_, _| ()),
         }
     }

@@ -1,4 +1,7 @@
 //! Keeps a site's peer baselines and models up to date as its event time advances.
+//!
+//! A *block* holds an entity's peaks in six hours, and is *clean* if it did not alert. An entity is
+//! *settled* two hours after it appeared, and *established* after a working day.
 
 use super::Site;
 use crate::features::Kind;
@@ -33,11 +36,12 @@ struct Sample {
 }
 
 impl Site {
-    /// Returns the active entities or, of each kind, a share that depends only on their IDs.
+    /// Returns the active entities. A kind with more than `MAX_SAMPLE` is thinned out by ID, so
+    /// that the choice is reproducible.
     fn sample(&self, now: Step) -> Sample {
         let mut active = Kind::ALL.map(|_| Vec::new());
         for (position, (id, profile)) in self.profiles.iter().enumerate() {
-            // Most addresses of a flood never settle.
+            // Requiring a settled profile leaves out most of the short-lived addresses of a flood.
             if profile.is_settled() && now - profile.now() <= ACTIVE {
                 active[profile.kind as usize].push((id, position));
             }
@@ -60,10 +64,12 @@ impl Site {
         sample.positions.iter().map(|position| self.profiles.at(*position))
     }
 
-    /// Runs once per step of event time.
+    /// Updates the limit for rare destinations, the peer baselines and, when due, the models. Runs
+    /// once per ten minutes of event time.
     pub(super) fn maintain(&mut self, now: Step, seed: u64) {
         let sample = self.sample(now);
         let hosts = if self.models.is_some() { sample.hosts } else { self.profiles.hosts };
+        // A destination's count of hosts saturates at 255, and must be able to exceed the limit.
         self.few_hosts = ((hosts as f32 * RARE_SHARE).round() as u8).clamp(MIN_FEW_HOSTS, 254);
 
         if self.is_training_due(&sample, now) {
@@ -103,8 +109,9 @@ impl Site {
         self.trained_at = Some(now);
     }
 
-    /// Returns the excesses of the latest clean blocks, each against a baseline without it, so
-    /// that they score as new blocks would. Quiet weekends would make working days look rare.
+    /// Returns the excesses of the latest clean blocks, each against a baseline without it, so that
+    /// they score as new blocks would. Weekends are left out, because their quiet would make
+    /// working days look rare.
     fn rows(&self, sample: &Sample, kind: Kind, now: Step) -> Vec<Vec<f32>> {
         let mut blocks = Vec::new();
         for (id, profile) in self.members(sample) {
@@ -158,8 +165,9 @@ impl Site {
         })
     }
 
-    /// Starts from a bundle's models and baselines, unless the site has its own. After a restart,
-    /// it has only the baselines, and is about to train on them.
+    /// Starts from a bundle's models and baselines, unless the site has its own. That is judged by
+    /// its profiles, because a restart restores only those, and the models are then trained on
+    /// them.
     pub(crate) fn inherit(&mut self, snapshot: &Arc<Snapshot>, now: Step, seed: u64) {
         if self.inherited.is_none()
             && self.profiles.iter().any(|(_, profile)| profile.is_established)
@@ -174,6 +182,7 @@ impl Site {
 
             let mut profile = profile.clone();
             profile.rebase(now);
+            // Inherited entities are inserted as confirmed to exist, so only idleness evicts them.
             if profile.is_valid()
                 && let Some(position) = self.profiles.insert(*id, now, true, || profile)
             {
