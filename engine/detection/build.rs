@@ -29,6 +29,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         .filter(|path| path.ends_with(".yml"))
         .partition(|path| path.ends_with(".cases.yml"));
 
+    // The output is a Rust expression: a pair of slices of `(relative path, contents)`, one for the
+    // rules and one for their test cases.
     let mut lists = String::new();
     for list in [rules, cases] {
         lists += "&[";

@@ -66,6 +66,7 @@ struct AttackKey {
 struct OpenFinding {
     finding: Finding,
     holder: QuotaHolder,
+    /// The attack in whose count of `attackers` the finding is included, if any.
     attack: Option<AttackKey>,
 }
 
@@ -156,6 +157,8 @@ impl FindingAggregator {
         let hour = event.time.hour();
         let mut id = FindingId::new(&entity, class, hour);
         let holder = QuotaHolder::new(source.0.into(), class, verdict.severity);
+        // A finding that is not open yet may be redirected to a crowd, an entity that stands for
+        // many sources: that of a flooded target, or the targetless one if the quota is used up.
         let mut attack = None;
 
         if !self.open.contains_key(&id) {
@@ -166,6 +169,8 @@ impl FindingAggregator {
                     severity: verdict.severity,
                     hour,
                 };
+                // A rule about the target says nothing about this source, unless the source keeps
+                // repeating itself.
                 let is_flood = (is_about_target(verdict) && repeats < REPEAT_LIMIT)
                     || self
                         .attackers
@@ -222,6 +227,7 @@ impl FindingAggregator {
         self.changed_at.remove(&id);
         let OpenFinding { finding, holder, attack } = self.open.remove(&id)?;
         self.quota.release(holder, 1);
+        // Decrement the count, and leave the entry out once it reaches zero.
         if let Some(attack) = attack
             && let Some(count @ 2..) = self.attackers.remove(&attack)
         {
@@ -239,7 +245,8 @@ impl FindingAggregator {
 
     /// Closes and returns the findings that have expired at event time `latest` and have been
     /// unchanged for [`CLOSE_AFTER_QUIET`]. `now` is monotonic time since startup. The quiet period
-    /// is skipped once the table is 10% full.
+    /// is skipped once the table is 10% full. A finding stays open until `take_changed` has
+    /// returned its last change.
     pub fn close(&mut self, latest: Timestamp, now: Duration) -> Vec<Finding> {
         let is_crowded = self.open.len() >= MAX_OPEN_FINDINGS / 10;
         let can_close = |id| {
@@ -315,7 +322,8 @@ pub fn classify(verdict: &Verdict) -> (FindingClass, Option<Text>) {
     let rank = |hit: &&RuleHit| {
         let class = class_of(hit);
         let is_decisive = hit.severity >= Severity::Medium;
-        // Among Low rules, any other technique is more specific than Valid Accounts.
+        // Insider misuse stands for the broad ATT&CK technique Valid Accounts. Among rules below
+        // medium severity, any other technique says more.
         let is_specific = is_decisive || class != Some(FindingClass::InsiderMisuse);
         (is_decisive, class.is_some(), hit.severity, is_specific)
     };
@@ -405,7 +413,7 @@ fn update_finding(finding: &mut Finding, event: &Event, verdict: &Verdict) {
     finding.last_seen = finding.last_seen.max(event.time);
     finding.count += 1;
 
-    // The ports of a flood are often random.
+    // A flood's target is recorded without its port, because the ports are often random.
     let flooded =
         floods::hit(verdict).and(floods::receiver(event)).map(|receiver| receiver.host.to_string());
     if let Some(target) = flooded.or_else(|| event_target(event)) {
@@ -451,7 +459,7 @@ pub fn event_target(event: &Event) -> Option<String> {
     if let Some(call) = event.api_call() {
         return Some(call_target(call.operation, event.src.as_ref().map(|src| &src.host)));
     }
-    // A platform is not a host that a response could act on.
+    // A sign-in to a cloud service has no target host that a response could act on.
     if event.is_service_sign_in() {
         return None;
     }

@@ -5,6 +5,8 @@
 //! separated perturbed benign rows from benign rows in training. Its calibrated tail is kept on the
 //! vote's side of the threshold, so score and vote never disagree. If the labels generalized to
 //! held-out rows, the supervised detector's tail contributes to both statistics.
+//!
+//! A *tail* is −log10 of the probability that a benign row scores at least as high.
 
 use crate::calibration::{Calibrator, Error};
 use domain::DetectorKind;
@@ -66,6 +68,7 @@ impl Tails {
             }
         }
 
+        // Only mutation tests enable this deliberate fault, in which one vote suffices.
         second.or_else(|| first.filter(|_| is_live(Mutant::MissingVoteAgrees)))
     }
 
@@ -152,7 +155,8 @@ impl Blend {
         let flagged = tails.decision_statistic(self.labels)? >= raw;
         let tail = self.rank.tail(tails.ranking_statistic(&self.weights, self.labels)?);
 
-        // Flagged rows keep their tail from `over` upward, and benign rows up to `under`.
+        // Flagged rows keep their tail from `over` upward, and benign rows up to `under`. The other
+        // tails are squeezed, in order, into the margin on their vote's side of the threshold.
         let over = calibrated * (1.0 + THRESHOLD_MARGIN);
         let under = calibrated * (1.0 - THRESHOLD_MARGIN);
         let score = if flagged && tail < over {

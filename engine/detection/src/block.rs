@@ -73,7 +73,8 @@ impl Block {
         self.entity.is_empty()
     }
 
-    /// Returns the number of categories that the bundle uses. An older one may use only a prefix.
+    /// Returns the number of categories that the scoring models use. Models trained on an earlier
+    /// schema know only the leading ones, and the width of `encoded` shows how many.
     pub fn used_categories(&self) -> usize {
         match self.encoded.ncols() {
             0 => self.categories.ncols(),

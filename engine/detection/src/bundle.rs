@@ -91,6 +91,7 @@ impl Artifact {
             return Err(Error::Hash(format!("the {detector} model for {class} events")));
         }
 
+        // A detector reads all formats up to its latest. A model's first byte is its format.
         let entry = CATALOGUE
             .iter()
             .find(|entry| entry.kind == self.kind && self.format <= entry.format)
@@ -189,6 +190,7 @@ impl Bundle {
         let created_from = created_from.into();
         let bundle = Self { version, hash: [0; 32], classes, created_from, seed, windows: None };
         bundle.validate()?;
+        // This replaces the placeholder hash.
         bundle.with_windows(None)
     }
 
@@ -228,6 +230,7 @@ impl Bundle {
             return Err(Error::Hash("the model bundle".into()));
         }
 
+        // The first byte is the format. Decoding as the latest one rejects an unknown format.
         let (stored, mut entities, windows): (BundleContent, BTreeMap<EventClass, _>, _) =
             match content.first() {
                 Some(&FORMAT) => (codec::decode(FORMAT, &content)?, BTreeMap::new(), None),

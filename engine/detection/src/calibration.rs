@@ -207,15 +207,18 @@ fn fit_pareto(sorted: &[f32], above: usize, last: f32) -> (f64, f64) {
     let mean = mean_excess(sorted, above, last);
     let beyond = &sorted[above..];
     if beyond.len() < MIN_SHAPE_ROWS {
+        // The distribution's mean is scale / (1 − shape).
         return (mean * (1.0 - SHAPE_PRIOR), SHAPE_PRIOR);
     }
 
     let count = beyond.len() as f64;
     let weighted = beyond.iter().enumerate().map(|(i, &score)| {
+        // The paper's plotting position is (i − 0.35) / n, with i counted from 1.
         let rank = (i as f64 + 0.65) / count;
         (f64::from(score) - f64::from(last)) * (1.0 - rank)
     });
     let weighted_moment = weighted.sum::<f64>() / count;
+    // The lower bound keeps the denominator positive.
     let estimate = 2.0 - mean / (mean - 2.0 * weighted_moment).max(mean * 1e-6);
 
     // Shrink the estimate toward the prior, because a few excesses barely constrain the shape.
@@ -225,9 +228,10 @@ fn fit_pareto(sorted: &[f32], above: usize, last: f32) -> (f64, f64) {
     (mean * (1.0 - shape), shape)
 }
 
-/// Returns the mean excess of `sorted[above..]` over `last`. If there is no representable excess,
-/// the scale comes from the body: the median and 95th percentile of an exponential are ln 10 scales
-/// apart. A constant detector gets a scale relative to its single score.
+/// Returns the mean excess of `sorted[above..]` over `last`, the 95th percentile. If no score
+/// exceeds `last`, it assumes an exponential distribution, whose median and 95th percentile are ln
+/// 10 mean excesses apart. If those are equal too, it returns a small fraction of `last`, because
+/// the result must be positive.
 fn mean_excess(sorted: &[f32], above: usize, last: f32) -> f64 {
     let last = f64::from(last);
     let beyond = &sorted[above..];
@@ -245,6 +249,8 @@ fn select_knots(body: &[f32], rows: usize) -> Vec<(f32, f32)> {
     let step = rows.div_ceil(MAX_QUANTILES);
     let keeps_all = body.chunk_by(|a, b| a == b).count() <= MAX_QUANTILES;
 
+    // Walk down from the highest score, which is always retained. `start` is the index of the first
+    // of the current equal scores, and `retained_start` that of the last retained score.
     let mut retained: Vec<(f32, f32)> = Vec::new();
     let mut start = body.len();
     let mut retained_start = None;
@@ -252,6 +258,7 @@ fn select_knots(body: &[f32], rows: usize) -> Vec<(f32, f32)> {
         start -= ties.len();
         if keeps_all || retained_start.is_none_or(|next| next - start >= step) {
             let probability = (rows - start + 1) as f64 / (rows + 1) as f64;
+            // Adding 0 turns −0 into 0.
             retained.push((ties[0], -probability.log10() as f32 + 0.0));
             retained_start = Some(start);
         }

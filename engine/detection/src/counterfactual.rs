@@ -56,6 +56,7 @@ pub fn search(
 ) -> Option<Vec<FeatureChange>> {
     let mut row = Row { raw: raw.to_vec(), categories: categories.to_vec() };
     let mut remaining = MAX_EVALUATIONS;
+    // Returns `None` once the evaluation budget is used up.
     let mut is_flagged = |row: &Row| {
         remaining = remaining.checked_sub(1)?;
         Some(classify(&row.raw, &row.categories))
@@ -158,9 +159,11 @@ fn bisect_boundary(
     row.set(column, change.to);
 }
 
-/// Returns the median or most frequent benign value of an encoded column.
+/// Returns the median or most frequent benign value of an encoded column. The first `numeric`
+/// columns are numbers, and the others categories.
 pub fn typical_value(encoder: &Encoder, numeric: usize, column: usize) -> Option<FeatureValue> {
     match column.checked_sub(numeric) {
+        // The baseline holds the 5th, 50th and 95th percentiles.
         None => Some(FeatureValue::Number(encoder.baseline(column)[1])),
         Some(category) => encoder.most_frequent(category).map(FeatureValue::Category),
     }

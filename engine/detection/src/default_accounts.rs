@@ -60,6 +60,7 @@ const DEFAULT_ACCOUNTS: &[&str] = &[
 /// Returns whether `name` exists on many unrelated systems, or is a mask such as `*****` that a log
 /// writes in place of every name. Neither identifies a person.
 pub(crate) fn is_default_account(name: &str) -> bool {
+    // Drop the domain of `CORP\name`.
     let name = name.rsplit('\\').next().unwrap_or(name);
     let is_mask = name.bytes().all(|byte| matches!(byte, b'*' | b'X' | b'x' | b'-' | b'?'));
 

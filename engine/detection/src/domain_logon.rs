@@ -46,6 +46,7 @@ impl DomainLogon {
             4776 => name_hash(text("Workstation").filter(|name| !matches!(*name, "" | "-"))?),
             _ => return None,
         };
+        // A status of 0 is a success. Errors other than a wrong name or password are ignored.
         let status = number("Status").filter(|code| *code == 0 || FAILURES.contains(code))?;
         // The names of machine accounts end in `$`.
         let account = text("TargetUserName").filter(|name| !name.ends_with('$'))?;

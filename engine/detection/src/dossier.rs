@@ -15,6 +15,7 @@ use domain::{DetectorKind, EventClass, Replay, Verdict};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+/// Number of nearest benign rows in a dossier.
 pub const NEAREST: usize = 3;
 
 /// Number of features listed for each of the nearest rows.
@@ -196,6 +197,7 @@ fn compare_rows(models: &ClassModels, block: &Block, row: &ReferenceRow) -> Near
     let difference = |column: usize| (observed[column] - reference[column]).abs();
     let sum: f32 = (0..reference.len()).map(difference).sum();
 
+    // Only numeric columns are listed, because the categories are stored as hashes.
     let mut columns: Vec<usize> = (0..row.raw.len()).collect();
     columns.sort_by(|&a, &b| difference(b).total_cmp(&difference(a)).then(a.cmp(&b)));
     let values = |column: usize| {

@@ -82,7 +82,9 @@ impl DriftDetector {
         let p_value = p_value.clamp(MIN_P_VALUE, 1.0);
         self.observations += 1;
         for (bet, payoff) in payoffs(p_value).into_iter().enumerate() {
+            // Each observation starts a new bet with a wealth of 1, which joins the earlier ones.
             self.wealth[bet] = (self.wealth[bet] + 1.0) * payoff;
+            // A new location or spread bet wins less than 2, so this much shows no change yet.
             if self.wealth[bet] <= 2.0 {
                 self.last_low[bet] = self.observations;
             }
@@ -107,7 +109,8 @@ impl DriftDetector {
 
 /// Returns each bet's payoff for `p`. Every payoff has mean 1 under a uniform `p`.
 fn payoffs(p: f64) -> [f64; BETS] {
-    // Both have a mean of 0 over a uniform p, and lie between -1 and 1.
+    // Both have a mean of 0 over a uniform p, and lie between -1 and 1. `location` is positive for
+    // a high score, which has a small p, and `spread` for a score near either extreme.
     let location = 1.0 - 2.0 * p;
     let spread = 4.0 * (p - 0.5).abs() - 1.0;
 
@@ -119,7 +122,7 @@ fn payoffs(p: f64) -> [f64; BETS] {
         payoffs[4 * i + 3] = 1.0 - stake * spread;
     }
 
-    // A power bet with density ½·p^(-½) (Vovk 2021), allowing for the clamped p-values.
+    // A power bet with density ½·p^(-½) (Vovk 2021). Clamping p caps its payoff at 50.
     payoffs[BETS - 1] = 0.5 / p.sqrt();
     payoffs
 }

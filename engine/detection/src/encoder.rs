@@ -69,7 +69,8 @@ impl Encoder {
         let rows = raw.nrows() as u64;
         let categories = categories.columns().into_iter().zip(&schema.categories);
         let categories = categories.map(|(values, column)| match column.group {
-            // With no counts, every value encodes to 0.
+            // Identity columns, such as the account, are compared with the account's own history
+            // instead. Fitting no values makes them all encode to 0.
             FeatureGroup::Identity => CategoryEncoder::fit(Vec::new()),
             _ => CategoryEncoder::fit(values.to_vec()),
         });
@@ -99,6 +100,7 @@ impl Encoder {
         }
 
         let shape = (raw.nrows(), width);
+        // `out` has exactly this shape, so the fallback is never used.
         Array2::from_shape_vec(shape, out).unwrap_or_else(|_| Array2::zeros(shape))
     }
 
@@ -178,7 +180,8 @@ pub(crate) fn ln_from_one(y: f64) -> f64 {
     let bits = y.to_bits();
     // Offset by √½, so that m lies in [√½, √2) and small arguments lose no precision.
     let offset = bits.wrapping_sub(SQRT_HALF);
-    // Baseline SIMD has signed shifts for 32 bits only.
+    // This is a signed shift of `offset` by 52. It is done on the high half, because baseline SIMD
+    // has no signed shift of 64 bits.
     let exponent = (offset >> 32) as i32 >> 20;
     let m = f64::from_bits(bits.wrapping_sub(offset >> 52 << 52));
 

@@ -3,6 +3,8 @@
 //! Each voter's score is calibrated to a tail, and `blend` combines the tails. If one voter is
 //! missing or abstains, the other two must agree. With fewer than two voters, the rules decide
 //! alone and the verdict records that. This is model voting, not distributed consensus.
+//!
+//! A *tail* is −log10 of the probability that a benign event scores at least as high.
 
 use crate::blend::{Blend, BlendDecision, Tails};
 use crate::block::{Block, Token};
@@ -48,6 +50,7 @@ pub fn min_rule_severity(event: &Event, window: &WindowValues) -> Severity {
     let scans = HostRole::from_value(window.get(WindowField::SrcRole)) == HostRole::Scanner;
     let is_audited = match event.body {
         Body::Flow(_) | Body::Dns(_) | Body::Tls(_) => event.is_from_host_log(),
+        // These products are network sensors and generic formats. Any other is an audit log.
         _ => !matches!(&*event.origin.product, "zeek" | "suricata" | "ocsf" | "csv" | "json"),
     };
     if is_audited || scans { Severity::Low } else { MIN_RULE_SEVERITY }
@@ -83,6 +86,7 @@ pub type DetectorResults = BTreeMap<DetectorKind, Result<BatchScores, Absence>>;
 /// Turns detector scores and rule hits into verdicts for one shard.
 pub struct Ensemble {
     budget: Budget,
+    /// The ID of the bundle for which `thresholds` were computed, or 0 if there has been none.
     bundle: u64,
     /// Per class, the threshold as an uncalibrated decision statistic and as a calibrated tail.
     thresholds: BTreeMap<EventClass, (f32, f32)>,
@@ -160,7 +164,7 @@ struct BlockVoters<'a> {
     blend: Option<&'a Blend>,
     raw_threshold: f32,
     calibrated_threshold: f32,
-    /// Whether the models have seen only a weekend.
+    /// Whether the models have seen only a weekend, which limits their findings to low severity.
     is_untrained: bool,
 }
 
@@ -219,7 +223,8 @@ impl<'a> BlockVoters<'a> {
     }
 }
 
-/// Caps the score of a verdict whose anomaly cannot be severe, and finalizes it.
+/// Finalizes a verdict. If its anomaly cannot be severe, the score is first capped in the middle of
+/// the range of low severity.
 fn set_severity(
     verdict: &mut Verdict,
     features: &FeatureBatch,
@@ -255,7 +260,8 @@ fn is_often_rare(event: &Event) -> bool {
 /// Returns whether a training window lies within one weekend (UTC). Much ordinary activity is new
 /// to such models, so they cannot tell how severe an anomaly is.
 fn is_weekend(first: Timestamp, last: Timestamp) -> bool {
-    // The epoch is a Thursday, and little happens in the first hours of Monday.
+    // The epoch is a Thursday, two days before a Saturday. The window may extend to 08:00 on
+    // Monday, because little happens until then.
     let hours_since_saturday = (first.hour() - 2 * 24).rem_euclid(7 * 24);
     hours_since_saturday < 2 * 24 && hours_since_saturday + last.hour() - first.hour() < 2 * 24 + 8
 }
@@ -285,6 +291,7 @@ impl<'a> Voter<'a> {
         let scores = result.as_ref().map_err(|reason| Ballot::Missing(*reason))?;
         let (_, calibrator) =
             models.model(detector).ok_or(Ballot::Abstained(Abstention::NoModel))?;
+        // Missing scores become an empty slice, for which `ballot` reports every row as failed.
         let scores = scores.get(block).and_then(Option::as_deref).unwrap_or_default();
         Ok(Self { scores, calibrator })
     }
@@ -333,6 +340,7 @@ pub fn finalize_verdict(verdict: &mut Verdict, threshold: f32, min_severity: Sev
         _ => Severity::High,
     };
 
+    // Only mutation tests enable this deliberate fault.
     let ignores_rules = verdict.source == VerdictSource::Rules && is_live(Mutant::RulesFallbackOff);
     let rule_severity = if ignores_rules {
         Severity::default()
@@ -351,6 +359,7 @@ pub fn finalize_verdict(verdict: &mut Verdict, threshold: f32, min_severity: Sev
 
 /// Returns the next higher severity, capped at `Critical`.
 pub(crate) fn raise(severity: Severity) -> Severity {
+    // IDs start at 1, so a severity's ID is the index of the next one.
     Severity::ALL[(severity.id() as usize).min(Severity::ALL.len() - 1)]
 }
 
@@ -377,6 +386,7 @@ fn inputs_hashes(block: &Block, rows: Range<usize>) -> Vec<u64> {
         }
     }
 
+    // Up to four tokens form a word. The leading 1 tells fewer tokens from tokens that are 0.
     let pack =
         |tokens: &[Token]| tokens.iter().fold(1u64, |word, &token| word << 16 | u64::from(token));
     for (hash, history) in hashes.iter_mut().zip(&block.history[rows]) {

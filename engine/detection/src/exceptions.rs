@@ -25,7 +25,8 @@ pub trait EventFilter: Debug + Send + Sync {
     fn matches_event(&self, event: &Event, raw: &[u8]) -> bool;
 }
 
-/// Matches a host by name, by network or by its context.
+/// Matches a host by name, by network or by its context: the attributes that enrichment has added
+/// to the event.
 #[derive(Clone, Debug, PartialEq)]
 enum HostPattern {
     Name(Text),
@@ -70,6 +71,7 @@ struct CompiledException {
     address: Option<HostPattern>,
     /// Replaces the comparison of names if the account is given by its context.
     account: Option<Selector>,
+    /// `None` if the exception has no filter, or one that failed to compile and so matches nothing.
     filter: Option<Arc<dyn EventFilter>>,
     exception: Exception,
 }
@@ -184,7 +186,8 @@ impl Exceptions {
 
         let threshold = threshold();
         let mut remaining = verdict.clone();
-        // The score and the vote never disagree.
+        // `flagged` may be due to a rule. The models' own vote follows from the score, which is
+        // always on the vote's side of the threshold.
         let mut voted = verdict.source == VerdictSource::Ml && verdict.score >= threshold;
         let mut suppressed_by = Vec::new();
         for compiled in matching {
@@ -202,6 +205,7 @@ impl Exceptions {
             return None;
         }
 
+        // Derive the flag and the severity again from what is left.
         remaining.flagged = voted;
         remaining.severity = Severity::default();
         finalize_verdict(&mut remaining, threshold, min_severity);

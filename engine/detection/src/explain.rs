@@ -141,6 +141,8 @@ pub fn contributions(
     sorted.into_iter().take(MAX_CONTRIBUTIONS).map(describe).collect()
 }
 
+/// Describes one encoded column. The numeric columns come first and have a value and a baseline.
+/// The categories follow and have a frequency, and their text is in `labels`.
 fn contribution(
     models: &ClassModels,
     block: &Block,
@@ -174,7 +176,8 @@ pub fn replay_block(bundle: &Bundle, class: EventClass, replay: &Replay) -> Resu
         .map_err(wrong_shape)?;
 
     let mut categories = replay.categories.clone();
-    // Labelled logons outlive bundles, and either may predate the habits column.
+    // A logon that an analyst labelled is scored again by later bundles. Either side may come from
+    // a schema without the last column, the account's habits, so it is dropped or filled with 0.
     let without_habits = schema.categories.iter().filter(|column| column.name != HABITS).count();
     if class == EventClass::Authentication
         && (without_habits..=without_habits + 1).contains(&categories.len())
@@ -189,6 +192,7 @@ pub fn replay_block(bundle: &Bundle, class: EventClass, replay: &Replay) -> Resu
         history.push(token);
     }
 
+    // No score depends on the entity or the time, so they are placeholders.
     Ok(Block {
         encoded: models.encoder.encode(raw.view(), categories.view()),
         schema,

@@ -28,7 +28,9 @@ pub struct Filer {
     /// The open findings about internal addresses whose name is not known yet, and about names
     /// whose address is not. The site of a finding from before a restart is unknown.
     unnamed: BTreeMap<(Host, FindingId), Option<SiteId>>,
+    /// The complete filings of the open findings.
     filings: Filings,
+    /// What has been filed since the last `take_changed`.
     changed: Filings,
 }
 
@@ -65,7 +67,8 @@ fn host_key(finding: &Finding) -> Option<Host> {
 }
 
 impl Filer {
-    /// Registers a finding from before a restart, which the next name of its address completes.
+    /// Registers a finding from before a restart, so that it is filed once its host's name or
+    /// address is learned.
     pub fn restore(&mut self, finding: &Finding) {
         if let Some(host) = host_key(finding).filter(Host::is_internal) {
             self.unnamed.insert((host, finding.id), None);
@@ -122,7 +125,8 @@ impl Filer {
         let filing = self.filings.entry(finding.id).or_default();
         let is_changed = terms::add(&mut filing.terms, finding, event, verdict);
 
-        // A technique that the finding's record has is not worth a filing of its own.
+        // The finding itself carries its technique, so a filing with no other term is not
+        // published.
         let is_recorded = |(kind, text): (TermKind, &str)| {
             kind == TermKind::Technique && finding.technique.as_deref() == Some(text)
         };
@@ -145,6 +149,7 @@ impl Filer {
     fn add_name(&mut self, site: SiteId, finding: &Finding, event: &Event) {
         let Entity::Host(address @ Host::Ip(_)) = &finding.entity else { return };
         let is_source = event.src.as_ref().is_some_and(|src| src.host == *address);
+        // Only the event shows that a public address is internal, so the filing must record it.
         let is_marked = !address.is_internal() && is_source && event.is_src_internal();
         if is_marked {
             self.file(finding.id, &Filing { is_internal: true, ..Filing::default() });
@@ -162,7 +167,8 @@ impl Filer {
         }
     }
 
-    /// Records a signal. It has no open finding, so nothing is retained here.
+    /// Files a weak signal, a score just below the alert threshold. It has no open finding, so it
+    /// is only published and not retained.
     pub fn add_signal(&mut self, site: SiteId, signal: WeakSignal) {
         let host_name = match &signal.entity {
             Entity::Host(host) => self.names.get(&(site, host.clone())),
@@ -191,13 +197,15 @@ impl Filer {
         }
     }
 
-    /// Returns the filings that changed since the last call, as did the findings in `changed`.
+    /// Files the most frequent target of the `changed` findings, and returns all filings that
+    /// changed since the last call.
     pub fn take_changed(&mut self, changed: &[Finding]) -> Filings {
         for finding in changed.iter().filter(|finding| finding.targets.counts.len() > 1) {
             let Some(victim) = most_frequent_target(finding) else { continue };
             let is_filed =
                 self.filings.get(&finding.id).is_some_and(|filing| filing.victim.is_some());
-            // Most findings need no filing, because their record leads to the same host.
+            // Other nodes infer the victim from a replicated sample of the targets. It is filed
+            // only if they would infer another host, or if an earlier filing needs updating.
             if is_filed || replicated_victim(finding).as_ref() != Some(&victim) {
                 let filing = Filing { victim: Some((finding.count, victim)), ..Filing::default() };
                 self.file(finding.id, &filing);

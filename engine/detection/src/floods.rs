@@ -49,6 +49,7 @@ pub(crate) fn annotate(fields: &mut Vec<(Text, Text)>, event: &Event, window: &W
         added.push((name, window.get(field).to_string().into()));
     }
 
+    // The added fields go first, where `target` and `describe` expect them.
     fields.retain(|(name, _)| added.iter().all(|(other, _)| name != other));
     fields.splice(0..0, added);
 }

@@ -221,7 +221,8 @@ fn has_many_targets(finding: &Finding) -> bool {
     finding.targets.counts.len() >= REPLICATED_INDICATORS
 }
 
-/// Returns the target of an attack that a host's own log reports, and so names without a port.
+/// Returns the attacked host if it is recorded as a bare name, without a port, as it is when the
+/// host's own log reports the attack.
 fn named_victim(finding: &Finding) -> Option<Host> {
     // In the other classes, a bare name is a domain or a service.
     let names_hosts = matches!(
@@ -303,7 +304,8 @@ fn severity(key: &IncidentKey, findings: &[&Finding]) -> Severity {
 
     let mut significant = BTreeSet::new();
     let mut low_by_hour: BTreeMap<i64, BTreeSet<FindingClass>> = BTreeMap::new();
-    // One unusual activity can suggest several classes, so those are not independent evidence.
+    // A hypothesis is a class that only the models suggest. One unusual activity can suggest
+    // several, so they are not independent evidence.
     let classified =
         |finding: &&&Finding| finding.class != FindingClass::Anomaly && !finding.is_hypothesis();
     for finding in findings.iter().filter(classified) {
@@ -383,6 +385,7 @@ fn build_incident(
     ids.sort_unstable();
     let top_actors = actors.iter().take(MAX_FINDING_INDICATORS);
 
+    // The second argument of `steps` says whether the main finding is about an internal entity.
     let advice = match &group.key {
         IncidentKey::Background { .. } if main.class == FindingClass::BruteForce => {
             recommendations::background_guessing_steps()

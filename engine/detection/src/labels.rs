@@ -103,8 +103,10 @@ fn absorb(
         return Ok(());
     };
 
+    // The round trip turns the shared trait object into an owned `Bayes`.
     let mut bayes = Bayes::decode(&model.encode()?)?;
     for example in benign {
+        // A decay of 1 keeps the full weight of the training rows.
         bayes = bayes.absorb(&replay_block(bundle, class, &example.replay)?, 1.0)?;
     }
     let bayes: Arc<dyn Model> = Arc::new(bayes);

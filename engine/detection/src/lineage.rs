@@ -46,6 +46,7 @@ impl Lineage {
     pub fn observe(&mut self, event: &Event) {
         let Some(process) = event.process() else { return };
         let Some(own) = process.id.and_then(|id| self.key(event, id)) else { return };
+        // A process that names itself as its parent would form a cycle.
         let parent = process.parent_id.and_then(|id| self.key(event, id)).filter(|id| *id != own);
 
         let started = StartedProcess { program: file_name(process.program).into(), parent };
@@ -72,6 +73,7 @@ impl Lineage {
             next = *parent;
         }
 
+        // The parent's own start was not seen, but this record names its program.
         if programs.is_empty() && !process.parent.is_empty() {
             programs.push(file_name(process.parent).into());
         }

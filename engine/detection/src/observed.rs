@@ -37,11 +37,13 @@ impl ObservedRow<'_> {
     /// Decodes an encoded value and formats it like [`format_value`](Self::format_value).
     pub fn format_encoded(&self, column: usize, code: f32) -> String {
         if self.category(column).is_some() {
+            // A category is encoded as −ln of its frequency.
             return share(f64::from(-code).exp());
         }
 
         let amount = self.encoder.decode_numeric(column, code);
-        // Clamp values just below the minimum, which would otherwise read as negative byte counts.
+        // A decoded value can lie just below 0, which would read as a negative byte count. It is
+        // clamped unless the column's 5th percentile in training is negative too.
         let min = if self.encoder.baseline(column)[0] < 0.0 { f32::MIN } else { 0.0 };
         value(if amount.abs() < 1e-6 { 0.0 } else { amount.max(min) })
     }

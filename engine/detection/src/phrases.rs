@@ -1,4 +1,7 @@
 //! Renders event tokens as English phrases.
+//!
+//! A token packs a few small numbers, its *components*, such as a flow's protocol, state and class
+//! of port. The tables here are indexed by those numbers, which `tokens` assigns.
 
 use crate::block::Token;
 use crate::schema::Schema;
@@ -90,6 +93,7 @@ const CERTIFICATES: [Forms; 3] = [
     [" with a valid certificate", " with valid certificates"],
     [" with an invalid certificate", " with invalid certificates"],
 ];
+/// Port 443, other ports below 1024, registered ports and ephemeral ports.
 const TLS_PORTS: [Forms; 4] = [PORTS[3], PORTS[13], PORTS[14], PORTS[15]];
 
 const OUTCOMES: [&str; 3] = ["successful ", "failed ", ""];

@@ -1,5 +1,8 @@
 //! Post-processes verdicts in batch order, independently of the shard count: applies correlations
 //! and exceptions, aggregates findings, selects examples and updates counters.
+//!
+//! Consecutive batches may be *joined* into one message. A `row` or `verdict.event` indexes that
+//! message, a *batch index* the original batch, and a `position` the rows of one shard.
 
 mod timeline;
 mod windows;
@@ -108,6 +111,7 @@ impl FinalizedBatch {
 
     /// Folds a verdict into the hash of all verdicts.
     fn hash_verdict(&mut self, verdict: &Verdict) {
+        // The flag lies above the score's 32 bits.
         let decision = u64::from(verdict.score.to_bits()) ^ u64::from(verdict.flagged) << 40;
         self.verdicts = mix64(self.verdicts ^ verdict.inputs ^ decision);
     }
@@ -153,6 +157,7 @@ pub struct VerdictProcessor {
     correlator: Correlator,
     provenance: Provenance,
     budget: Budget,
+    /// The calibrated thresholds, by bundle ID and class.
     thresholds: BTreeMap<(u64, EventClass), f32>,
     pub aggregator: FindingAggregator,
     pub tally: Tally,
@@ -168,6 +173,7 @@ pub struct VerdictProcessor {
     lineage: Lineage,
     visits: VisitFacts,
     sources: SourceNames,
+    /// The spans of the batches that are not finalized yet, by sequence number.
     batches: BTreeMap<u64, BatchSpan>,
     /// Complete batches, in order, waiting to be finalized.
     released: VecDeque<ReleasedBatch<ShardVerdict>>,
@@ -201,6 +207,7 @@ impl VerdictProcessor {
 
     /// Switches all unfinalized batches to new rules, and discards the correlation state.
     pub fn set_rules(&mut self, rules: &RuleSet) {
+        // Keep the counts of the correlator that is replaced.
         self.losses = self.losses();
         self.correlator = Correlator::new(rules);
         self.provenance = rules.provenance();
@@ -344,7 +351,7 @@ impl VerdictProcessor {
     /// Makes the event's entity a suspect if a rule above low severity matched, and returns whether
     /// it is one.
     fn update_suspects(&mut self, event: &Event, site: SiteId, verdict: &Verdict) -> bool {
-        // Many principals call from one address.
+        // For an API call the suspect is the principal, because many call from one address.
         let entity = if event.is_api_call() { event.actor().id() } else { event.entity_id() };
         if verdict.rules.iter().any(|hit| hit.severity > Severity::Low) {
             if self.suspects.len() >= MAX_SUSPECTS {
@@ -399,6 +406,7 @@ impl VerdictProcessor {
         let SuppressedVerdict { verdict: remaining, suppressed_by } =
             exceptions.apply(event, features.batch.raw(event), verdict, min_severity, threshold)?;
 
+        // A verdict is suppressed either entirely, or partly if the rest still flags it.
         let verdicts = u64::from(!remaining.flagged);
         let partly = u64::from(remaining.flagged);
         let hidden = SuppressionCounts { verdicts, partly, last: event.time };
@@ -411,7 +419,9 @@ impl VerdictProcessor {
     }
 
     /// Adds a flagged row to its finding, and keeps it as an example if it brings new evidence.
-    /// Returns `None` if there is no room for the finding.
+    /// Returns `None` if there is no room for the finding. `adds_facts` says whether the event
+    /// showed a value that is new to the site during a visit from a new network, which also counts
+    /// as new evidence.
     fn aggregate(
         &mut self,
         features: &FeatureBatch,

@@ -40,6 +40,7 @@ impl RankIndex {
         let min = keys[0];
         let last_bucket = (buckets - 1) as f32;
         let scale = last_bucket / (keys[count.saturating_sub(1)] - min);
+        // The range is empty if there are no keys or all are equal. They then share bucket 0.
         let scale = if scale.is_finite() { scale } else { 0.0 };
         let mut index = Self { keys, starts: Box::default(), min, scale, last_bucket };
 
@@ -54,7 +55,8 @@ impl RankIndex {
         index
     }
 
-    /// Is monotonic, so the keys of earlier buckets are smaller and those of later ones larger.
+    /// Returns the bucket of `value`. This is monotonic, so the keys of earlier buckets are smaller
+    /// and those of later ones larger.
     #[inline(always)]
     fn bucket(&self, value: f32) -> usize {
         let position = (value - self.min) * self.scale;
@@ -69,6 +71,7 @@ impl RankIndex {
     pub(crate) fn count_below(&self, value: f32) -> usize {
         let bucket = self.bucket(value);
         let start = usize::from(self.starts[bucket]);
+        // The window may reach into later buckets or the padding, whose keys are not below `value`.
         let window = &self.keys[start..start + WINDOW];
         let below: u32 = window.iter().map(|key| u32::from(*key < value)).sum();
 

@@ -98,6 +98,7 @@ impl Schema {
         hasher.update(&self.version.to_le_bytes());
         hasher.update(&self.tokens.to_le_bytes());
 
+        // The prefixes separate the names, and mark each column as numeric or categorical.
         for feature in &self.numeric {
             hasher.update(b"\0n");
             hasher.update(feature.name.as_bytes());

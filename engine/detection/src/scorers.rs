@@ -12,6 +12,7 @@ use std::sync::Arc;
 /// One detector's scorers, by event class.
 pub struct Scorers {
     kind: DetectorKind,
+    /// The ID of the bundle that the scorers come from, or 0 if there has been none.
     bundle: u64,
     by_class: BTreeMap<EventClass, Box<dyn Scorer>>,
 }

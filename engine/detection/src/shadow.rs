@@ -43,6 +43,7 @@ fn reencode(features: &FeatureBatch, bundle: Option<&Arc<Bundle>>) -> FeatureBat
     for (class, block, positions) in &features.blocks {
         let encoded = match bundle.and_then(|bundle| bundle.classes.get(class)) {
             Some(models) => models.encoder.encode(block.raw.view(), block.categories.view()),
+            // Without models there is no encoder, and so no encoded column.
             None => Array2::zeros((block.len(), 0)),
         };
         blocks.push((*class, Block { encoded, ..block.clone() }, positions.clone()));
@@ -60,6 +61,7 @@ fn reencode(features: &FeatureBatch, bundle: Option<&Arc<Bundle>>) -> FeatureBat
 
 /// Returns `true` if the models flagged the event and no rule could have flagged it.
 pub fn is_model_alarm(verdict: &Verdict) -> bool {
+    // In some logs, even a rule of low severity flags an event.
     verdict.flagged && verdict.rules.iter().all(|hit| hit.severity < Severity::Low)
 }
 

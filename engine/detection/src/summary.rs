@@ -59,6 +59,7 @@ pub fn summarize(event: &Event, lineage: &Lineage) -> String {
     let action = summarize_action(event);
     match (&event.src, &event.dst) {
         (None, None) => action,
+        // The destination is the host that wrote the record, not the target of a connection.
         (None, Some(own)) if event.is_host_activity() || own.port.is_none() => {
             format!("{}: {action}", own.host)
         }
@@ -162,7 +163,7 @@ fn summarize_request(event: &Event, http: &Http) -> String {
     let status = status.map_or(String::new(), |status| format!(": {status}"));
 
     match &http.host {
-        // A request to a proxy has the host in its URI.
+        // Prepend the host, unless the URI already has it, as in a request to a proxy.
         Some(host) if uri.starts_with('/') || !uri.contains(host.as_str()) => {
             format!("{method} http://{host}{uri}{status}")
         }

@@ -1,5 +1,7 @@
 //! Verdict statistics for reports: by severity, source, missing voter, event time, score, entity
 //! and ground-truth label. All counters are bounded.
+//!
+//! Scores are *tails*: −log10 of the probability that a benign event scores at least as high.
 
 mod accounts;
 mod digest;
@@ -41,7 +43,7 @@ pub struct TimeBucket {
 /// Event counts over time, in at most [`MAX_BUCKETS`] buckets of equal width.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Timeline {
-    /// Bucket width in seconds, always a power of two.
+    /// Bucket width in seconds: a power of two, or the initial 0, which stands for 1.
     pub seconds: i64,
     /// Buckets by index since the epoch.
     pub stretches: BTreeMap<i64, TimeBucket>,
@@ -51,6 +53,7 @@ impl Timeline {
     fn add(&mut self, time: Timestamp, flagged: Option<Severity>) {
         let width = self.seconds.max(1);
         let number = time.secs().div_euclid(width);
+        // Events mostly arrive in order, so the last bucket is tried before searching.
         let bucket = match self.stretches.last_entry() {
             Some(last) if *last.key() == number => last.into_mut(),
             _ => self.stretches.entry(number).or_default(),
@@ -150,6 +153,7 @@ pub struct Tally {
     pub first: Option<Timestamp>,
     pub last: Option<Timestamp>,
     entities: StateTable<EntityCount>,
+    /// The first `MAX_ENTITIES` keys inserted into `entities`, which cannot be iterated.
     entity_ids: Vec<u64>,
 }
 

@@ -1,5 +1,8 @@
 //! Event tokenization. Each class has an alphabet of at most 256 tokens, which keeps the sequence
 //! model's vocabulary small and fixed.
+//!
+//! A token is a mixed-radix number whose digits are coarse properties of the event. The factors in
+//! each class's function are the sizes in its table of parts, and `phrases` names the digits.
 
 use crate::block::Token;
 use crate::schema::Schema;
@@ -96,6 +99,7 @@ pub fn flow(flow: &Flow, port: Option<u16>) -> Token {
         Protocol::Icmp => 2,
         Protocol::Other => 3,
     };
+    // Established (0), unanswered (1), refused or aborted (2), or unknown (3).
     let state = match flow.state {
         ConnState::SF | ConnState::S1 | ConnState::S2 | ConnState::S3 => 0,
         ConnState::S0 => 1,
@@ -139,6 +143,7 @@ pub fn http(http: &Http) -> Token {
 }
 
 pub fn tls(tls: &Tls, port: Option<u16>) -> Token {
+    // This matches TLS 1.2 and 1.3 in any spelling, such as `TLSv12` and `TLS 1.3`.
     let version = match tls.version.as_deref() {
         None => 0,
         Some(version) if version.ends_with('2') || version.ends_with('3') => 1,

@@ -1,7 +1,7 @@
 //! Windowed aggregates that rules can refer to as `window.<name>`.
 //!
 //! The feature stage fills one [`WindowValues`] per event, indexed by [`WindowField`], and rules
-//! read it by name. The field order is part of the contract.
+//! read it by name. Nodes exchange values by their index, so the fields must keep their order.
 
 use domain::event::AuthOutcome;
 use domain::{Body, Event};
@@ -294,7 +294,8 @@ impl WindowValues {
         self.get(WindowField::FloodSurge) > 0.0
     }
 
-    /// Returns whether `event` is a failure on the account's own device, too slow for a tool.
+    /// Returns whether `event` looks like a device that retries an outdated password: a failed
+    /// logon from the account's own device, at a rate too low for a guessing tool.
     pub fn is_old_password(&self, event: &Event) -> bool {
         // The built-in rules take this many failures in ten minutes for a tool.
         const TOOL_FAILURES: f32 = 60.0;

@@ -32,6 +32,7 @@ impl ClassModels {
             let detector = kind.name();
             let bytes =
                 model.encode().map_err(|source| Error::Model { class, detector, source })?;
+            // A model's encoding starts with its format version.
             let format = bytes.first().copied();
             let artifact = Artifact {
                 kind: *kind,
@@ -137,6 +138,8 @@ impl ClassModels {
         self.reference.validate(self).or_else(|reason| reject(&reason))
     }
 
+    /// Scores the stored reference rows with every model, and fails if any bit differs from the
+    /// score that was recorded in training.
     pub(super) fn self_test(&self, class: EventClass) -> Result<(), Error> {
         for (kind, model, _) in &self.models {
             let class = class.name();

@@ -108,6 +108,7 @@ impl ReferenceSet {
     /// Checks that the rows and expected scores have the shapes that `class` requires.
     pub(super) fn validate(&self, class: &ClassModels) -> Result<(), String> {
         let schema = &class.schema;
+        // Token 0 is always valid, because it is the placeholder in schemas without tokens.
         let matches_schema = |row: &ReferenceRow| {
             row.raw.len() == schema.numeric.len()
                 && row.categories.len() == schema.categories.len()

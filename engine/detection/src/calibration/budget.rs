@@ -38,6 +38,7 @@ impl Budget {
 
     /// Returns the tail score above which an event is flagged: −log10 of the probability.
     pub fn threshold_tail(&self, events_per_day: Option<f64>) -> f32 {
+        // Adding 0 turns the −0 for a probability of 1 into 0.
         (-self.probability(events_per_day).log10()) as f32 + 0.0
     }
 }

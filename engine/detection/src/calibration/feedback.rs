@@ -1,4 +1,7 @@
 //! Adjusts a calibrator with analyst feedback.
+//!
+//! A calibrator maps a score to its *tail*, −log10 of the share of benign rows that reach it. It
+//! uses a table of *knots*, pairs of score and tail, and a fitted distribution above the last knot.
 
 use super::Calibrator;
 
@@ -26,6 +29,8 @@ impl Calibrator {
         above.sort_unstable_by(f32::total_cmp);
         let Some(&highest) = above.last() else { return self.clone() };
 
+        // Extend the table up to the highest labelled score, with evenly spaced knots and one at
+        // each labelled score.
         let steps = (1..)
             .map(|step| floor + KNOT_STEP * step as f32)
             .take_while(|tail| *tail < MAX_KNOT_TAIL);

@@ -5,6 +5,8 @@
 //! average depth and always below 1. It is linear in the path lengths, so column contributions sum
 //! to it exactly. `tree` grows a single tree and explains a row's path through it, and `sliced`
 //! sends many rows through all trees at once.
+//!
+//! Here h is a row's path length, ψ the rows sampled per tree, and c(ψ) their average path length.
 
 use crate::block::Block;
 use crate::detector::{
@@ -142,6 +144,7 @@ impl Forest {
         Error::check_width(self.width, matrix.ncols())?;
 
         let encoded = matrix.as_standard_layout();
+        // A matrix in standard layout always has a slice.
         let rows = encoded.as_slice().unwrap_or(&[]);
         let lengths = self.sliced.path_lengths(&self.trees, rows).into_iter();
         out.extend(lengths.map(|length| RowScore::Score(self.score_from_length(length))));

@@ -126,6 +126,7 @@ impl Labelled {
         let mut odds = vec![model.start; block.len()];
         let mut gradients = vec![GradientSum::default(); block.len()];
         for _ in 0..LABELLED_TREES {
+            // The first and second derivatives of each row's log loss with respect to its log-odds.
             for (gradient, (&odds, &attack)) in gradients.iter_mut().zip(odds.iter().zip(attack)) {
                 let probability = sigmoid(odds);
                 *gradient = GradientSum {
@@ -148,6 +149,8 @@ impl Labelled {
     pub fn train_randomized(block: &Block, attack: &[bool], seed: u64) -> Result<Self, Error> {
         let attacks = count_attacks(block, attack, 1)?;
         let benign = (block.len() - attacks) as f64;
+        // A category is encoded as −ln of its frequency among benign rows. The added counts keep
+        // that finite for a value that no benign row has.
         let surprisal = |rows: usize| ln_from_one((benign + 1.0) / (rows as f64 + 0.5)) as f32;
         let kinds = block.categories.columns().into_iter().map(|column| {
             let mut values: Vec<u64> = column

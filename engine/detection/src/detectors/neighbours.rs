@@ -144,6 +144,7 @@ impl Neighbours {
             let row = self.point(own);
             // Fetch one extra neighbour, because the point matches itself (or a duplicate) first.
             let nearest = self.points.nearest::<{ NEAREST + 1 }>(row);
+            // If duplicates have displaced the point itself, the farthest neighbour is left out.
             let own_rank = nearest
                 .iter()
                 .position(|neighbour| neighbour.point as usize == own)
@@ -181,6 +182,7 @@ impl Scorer for CachingScorer {
 
         self.cache.resize(CACHED_ROWS * (width + 1), f32::NAN);
         let encoded = block.encoded.as_standard_layout();
+        // A matrix in standard layout always has a slice.
         for row in encoded.as_slice().unwrap_or(&[]).chunks_exact(width) {
             let hash = row.iter().fold(0, |hash, value| mix64(hash ^ u64::from(value.to_bits())));
             let slot = &mut self.cache[hash as usize % CACHED_ROWS * (width + 1)..][..=width];

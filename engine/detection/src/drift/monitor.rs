@@ -56,6 +56,7 @@ impl DriftMonitor {
         time: Timestamp,
         verdict: &Verdict,
     ) {
+        // A bundle ID of 0 means that no models scored the event.
         if verdict.flagged || !verdict.rules.is_empty() || verdict.bundle == 0 {
             return;
         }
@@ -69,6 +70,7 @@ impl DriftMonitor {
 
         for vote in &verdict.votes {
             let Ballot::Voted { tail, .. } = vote.ballot else { continue };
+            // A tail is −log10 of the probability that a benign event scores as high.
             let p_value = 10f64.powf(-f64::from(tail));
             let new = || VoterDrift::new(verdict.bundle);
             let voter = self.voters.entry((class, vote.detector)).or_insert_with(new);

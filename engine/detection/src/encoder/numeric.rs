@@ -3,6 +3,9 @@
 //! The z-score alone compresses the bulk of a skewed column, and the rank alone makes all values
 //! above the benign maximum equal. Their mean keeps both kinds of information. Both are monotonic,
 //! so the mean is too, and under Manhattan distance it is equivalent to two separate columns.
+//!
+//! The z-score, also called the *position*, is taken of sign(x)·ln(1 + |x|). The rank is expressed
+//! on the same scale, as the standard normal quantile of the share of smaller values.
 
 use super::{ln_from_one, signed_log};
 use crate::rank::RankIndex;
@@ -98,7 +101,8 @@ impl RankTable {
             };
         }
 
-        // A stored table is validated only after it is built.
+        // A stored table is validated only after it is built, and `RankIndex` needs sorted input.
+        // Invalid knots therefore get an empty index here, and are rejected later.
         let positions = knots.iter().map(|&(position, _)| position);
         let is_sorted =
             positions.clone().is_sorted_by(|a, b| a < b) && !positions.clone().any(f32::is_nan);
@@ -176,6 +180,7 @@ impl NumericEncoder {
 
             let below = sorted.partition_point(|&other| other < value);
             let upto = sorted.partition_point(|&other| other <= value);
+            // Equal values share the middle of their ranks.
             let share = (below + upto) as f64 / (2 * count) as f64;
             let score = match (below, upto) {
                 (0, _) => -RANK_END,

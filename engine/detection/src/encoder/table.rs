@@ -31,6 +31,7 @@ pub(super) struct CategoryEncoder {
     counts: Vec<(u64, u64)>,
     /// Number of distinct training values, including those not retained.
     distinct: u64,
+    /// The surprisal of a value that is not in the table.
     unseen: f32,
     slots: Vec<Slot>,
 }
@@ -73,7 +74,8 @@ impl CategoryEncoder {
             return Err("category counts are unsorted or exceed the row count".into());
         }
 
-        // Identity columns have no counts.
+        // Identity columns, such as the account, are fitted on no rows, so that all their values
+        // encode to 0. They must be rebuilt with no rows too.
         Ok(Self::build(counts, distinct, if distinct == 0 { 0 } else { rows }))
     }
 

@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 /// raised it, and its peer address if there is exactly one. The user supplies the reason and times.
 pub fn propose(finding: &Finding) -> Exception {
     let mut rules: BTreeSet<Text> = finding.rules.counts.keys().cloned().collect();
+    // `MODELS` is the name by which an exception's rule list refers to the models' vote.
     if !finding.voters.is_empty() || rules.is_empty() {
         rules.insert(MODELS.into());
     }
@@ -19,7 +20,7 @@ pub fn propose(finding: &Finding) -> Exception {
     let mut account = None;
     match &finding.entity {
         Entity::Host(name) => host = Some(name.to_string().into()),
-        // A flood is identified by its target alone.
+        // A flood's entity stands for many sources, so the exception names only its target address.
         Entity::Source(_) if finding.entity.is_crowd() && sole_peer(finding).is_some() => {}
         Entity::Source(name) => host = Some(name.clone()),
         Entity::User(name) => account = Some(name.clone()),
@@ -37,6 +38,7 @@ fn sole_peer(finding: &Finding) -> Option<Text> {
     });
 
     let first = peers.next()??;
+    // `overflow` counts what did not fit into the list, and may hide other peers.
     let is_unique = finding.targets.overflow == 0 && peers.all(|peer| peer == Some(first));
     is_unique.then(|| first.to_string().into())
 }
@@ -46,6 +48,7 @@ fn sole_peer(finding: &Finding) -> Option<Text> {
 pub fn suppresses(exception: &Exception, finding: &Finding) -> bool {
     let by_models = !finding.voters.is_empty() || finding.rules.counts.is_empty();
 
+    // A filter applies to single events, so it cannot be evaluated on a finding.
     finding.last_seen < exception.until
         && exception.filter.is_none()
         && exception.host.as_ref().is_none_or(|host| has_host(finding, host))

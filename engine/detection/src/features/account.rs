@@ -3,6 +3,9 @@
 //! Risk grows with unusual logons and halves every [`RISK_HALF_LIFE`]. Only observations that are
 //! less than 50% likely for this account count, so accounts that roam or are active around the
 //! clock accumulate none.
+//!
+//! Evidence and risk are measured in nats: an observation of probability p is worth −ln p.
+//! Subtracting ln 2 leaves nothing of those that are at least 50% likely.
 
 use super::geo::{self, GeoPoint};
 use super::sketch::{DistinctSketch, RotatingWindow};
@@ -45,7 +48,8 @@ const SAME_LOCATION_KM: f64 = 300.0;
 const VISIT_SECONDS: f64 = 60.0;
 
 /// A Windows session that is left open overnight keeps logging on to its usual servers, at least
-/// for Group Policy, which refreshes every 90 to 120 minutes. Its hours are not a choice.
+/// for Group Policy, which refreshes every 90 to 120 minutes. A logon to known places within this
+/// time of the last visit therefore adds no risk for its hour.
 const POLICY_REFRESH_SECONDS: f64 = 2.5 * 3_600.0;
 
 /// Weight of the site-wide novelty rate in an account's own rate, in visits.
@@ -113,8 +117,10 @@ pub struct AccountState {
     logons: u32,
     first: Timestamp,
     by_hour: [u16; 24],
+    /// The hour since the epoch whose rarity was last added to the risk.
     last_hour: i64,
     risk: f32,
+    /// The time up to which `risk` has decayed, which is that of the last logon.
     risk_at: Timestamp,
     #[serde(rename = "place")]
     location: Option<(GeoPoint, Timestamp)>,
@@ -194,6 +200,7 @@ impl AccountState {
         let hour = hour_of_day(time);
         let near = [hour, (hour + 1) % 24, (hour + 23) % 24];
         let seen: u32 = near.iter().map(|&hour| u32::from(self.by_hour[hour])).sum();
+        // The added counts assume an even spread: 0.5 in 4 equals three hours in 24.
         -((seen as f32 + 0.5) / (self.logons as f32 + 4.0)).log2()
     }
 
@@ -275,7 +282,9 @@ impl AccountState {
         }
     }
 
-    /// Returns the value of [`WindowField::AuthRealAccount`] for a failed logon.
+    /// Returns the value of [`WindowField::AuthRealAccount`] for a failed logon: 2 if the account
+    /// has logged on before, 1 if the log shows that it exists, and 0 for unknown and default
+    /// names.
     fn existence(&self, event: &Event, auth: &Authentication) -> u8 {
         if auth.invalid_user || event.user.as_deref().is_none_or(is_default_account) {
             return 0;
@@ -284,12 +293,14 @@ impl AccountState {
             return 2;
         }
 
-        // Most services reject an unknown name just as they reject a wrong password.
+        // Most services reject an unknown name just as they reject a wrong password. These mark
+        // unknown names, so a failure without the mark shows that the account exists.
         let marks_unknown_names = match auth.service.as_deref() {
             Some("sshd") => matches!(auth.method.as_deref(), Some("password" | "publickey")),
             service => service == Some("windows"),
         };
-        // A sign-in reaches a cloud tenant's log only if the attacker chose that tenant.
+        // A sign-in to a cloud service counts too, because it reaches the organization's log only
+        // if the attacker aimed at that organization.
         u8::from(marks_unknown_names || event.is_service_sign_in())
     }
 
@@ -304,7 +315,8 @@ impl AccountState {
         if auth.activity == AuthActivity::Logon {
             let places = self.place_counts();
             let evidence = if is_local(event) {
-                // The host must become known, because PAM logs this logon again without a source.
+                // A local logon is no evidence, so the results are discarded. The host must still
+                // become known, because PAM logs this logon again without a source.
                 self.logon_evidence(event, site, &mut WindowValues::default());
                 0.0
             } else {
@@ -314,6 +326,7 @@ impl AccountState {
             self.risk = (self.risk(event.time) + evidence).max(0.0);
             self.risk_at = event.time;
             if evidence > 0.0 {
+                // Unchanged counts mean that neither the host nor the source was new.
                 let is_usual_place = places == self.place_counts()
                     && window.get(WindowField::AuthTravelSpeed) <= MAX_TRAVEL_SPEED;
                 let risk = if is_usual_place { self.risk.min(MAX_HOUR_RISK) } else { self.risk };

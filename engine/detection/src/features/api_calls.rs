@@ -42,8 +42,8 @@ pub(super) fn operation_hash(call: &ApiCall<'_>) -> u64 {
     mix64(service) ^ hash_bytes(call.operation.as_bytes())
 }
 
-/// Returns a hash that is equal for the repeats of a call, or 0 if the event is not an API call.
-/// Many principals share one source address.
+/// Returns a hash that is equal for the repeats of a call, or 0 if the event is not an API call. It
+/// includes the principal, because many principals share one source address.
 pub(super) fn repeat_hash(event: &Event) -> u64 {
     let Some(call) = event.api_call() else { return 0 };
 
@@ -55,13 +55,15 @@ pub(super) fn repeat_hash(event: &Event) -> u64 {
 }
 
 /// Returns the client software in a user agent, without versions and IDs. That is the first
-/// product, except for browsers, which all start with the same one.
+/// product, except for browsers, which all start with the same one. For example,
+/// `aws-cli/2.15.0 Python/3.11` gives `aws cli`.
 pub(super) fn client_name(agent: &str) -> String {
     let mut agent = &agent[..agent.floor_char_boundary(MAX_AGENT_BYTES)];
     if !agent.contains("Mozilla/") {
         agent = agent.split(['/', ' ']).find(|part| !part.is_empty()).unwrap_or(agent);
     }
 
+    // A name may have one digit, as `Boto3` does, unless it looks like a hexadecimal ID.
     let is_name = |word: &&str| {
         let digits = word.bytes().filter(u8::is_ascii_digit).count();
         let is_id = digits > 0 && word.bytes().all(|byte| byte.is_ascii_hexdigit());

@@ -3,6 +3,11 @@
 //! before events are dispatched to shards, so its values do not depend on the shard count.
 //!
 //! This module also determines which events are late.
+//!
+//! Throughout, `owner` is the checkpoint group of the event's entity as a one-bit mask, which is
+//! recorded with each entry that the event changes. A *tenant* is a share of the tables' capacity.
+//! An entry has several *timelines*, so that a backfill or a wrong clock gets windows of its own.
+//! The *prevalence* of a server or program is the share of the site's hosts that use it.
 
 mod attempts;
 mod checkpoint;
@@ -109,7 +114,8 @@ pub struct CrossShardState {
     watched_networks: StateTable<WatchedNetwork>,
     entity_values: StateTable<EntityValues>,
     site_values: StateTable<KnownValues>,
-    /// Whether to fill those two tables, which older members of a cluster cannot restore.
+    /// Whether to fill `entity_values` and `site_values`, which cluster members that run an older
+    /// release cannot restore.
     pub tracks_known_values: bool,
     /// The known values that full lists have evicted since the losses were last taken.
     evicted_values: u64,
@@ -192,6 +198,7 @@ impl CrossShardState {
         for event in &mut batch.events {
             let is_flow = matches!(event.body, Body::Flow(_));
             let is_local = |Endpoint { host, .. }: &Endpoint| {
+                // Only internal hosts have profiles.
                 let is_known = || self.host_profiles.contains_at(batch.site, host.hash64());
                 matches!(host, domain::Host::Ip(_))
                     && !host.is_internal()
@@ -255,6 +262,7 @@ impl CrossShardState {
             && let Some(name) = event.extra("QueryName").and_then(Value::as_str)
             && let Some(dst) = &event.dst
         {
+            // `dst` is the host that made this lookup. `update_process` compares URLs with these.
             self.prevalence_mut(lookup_key(name), owner, event).add(dst.host.hash64(), event.time);
         }
 
@@ -304,7 +312,8 @@ impl CrossShardState {
         Prevalence::TIMELINES.touch(&mut self.prevalences, key, owner, event)
     }
 
-    /// Returns the site at the time of `event`, after adding `host` to it.
+    /// Returns the site at the time of `event`, after adding `host` to it. Without a host, it only
+    /// reads, and falls back to the hosts that logons have shown.
     fn site(&mut self, host: Option<u64>, owner: u64, event: &Event) -> SiteHosts {
         let Some(host) = host else {
             let mut get = |key| SiteHosts::TIMELINES.get(&mut self.sites, key, event).copied();
@@ -373,6 +382,7 @@ impl CrossShardState {
         let new = self.host_profile(host, owner, event).record_process(program, event.time);
         window.set(WindowField::ProcessNewOnHost, f32::from(u8::from(new)));
 
+        // The share is taken among the hosts that log process starts at all.
         let any_program = self.prevalence_mut(ANY_PROGRAM, owner, event);
         any_program.add(host, event.time);
         let host_count = any_program.host_count();
@@ -406,6 +416,7 @@ impl CrossShardState {
         let Some(dst) = &event.dst else { return };
         let to = dst.host.hash64();
         let is_answered = flow.received().unwrap_or(0) > 0;
+        // Only a host that gets answers counts toward the size of the site.
         let site = self.site(is_answered.then_some(from), owner, event);
 
         if !is_dst_internal {
@@ -426,6 +437,7 @@ impl CrossShardState {
     fn update_name(&mut self, event: &Event, from: u64, owner: u64, window: &mut WindowValues) {
         use super::server_names::{is_internal, is_vendor_service, owner_zone};
         let Some(name) = event.server_name() else { return };
+        // Skip internal servers. Behind a proxy, only the name tells where the server is.
         if event.is_dst_internal() && (!event.is_proxied() || is_internal(name)) {
             return;
         }
@@ -492,7 +504,8 @@ impl CrossShardState {
         state.failed_logons.advance(event.time, TEN_MINUTES);
 
         match &event.body {
-            // Otherwise the next probe would make the flood's sources a distributed scan.
+            // A flood clears the failed sources. Otherwise the next probe would be reported as a
+            // distributed scan by all of the flood's sources.
             _ if window.get(WindowField::FloodVector) > 0.0 => {
                 state.failed = RotatingWindow::default()
             }

@@ -126,6 +126,7 @@ impl fmt::Display for Observation<'_> {
 }
 
 /// Hashes a path without its case, its numbers and identifiers, and the name of a user's profile.
+/// For example, `Users\ann\app-1.2.exe` and `Users\bob\App-1.3.exe` hash alike.
 fn path_hash(path: &str) -> u64 {
     let path = &path.as_bytes()[path.len().saturating_sub(MAX_VALUE_BYTES)..];
     let mut hash = 0_u64;
@@ -145,7 +146,8 @@ fn path_hash(path: &str) -> u64 {
     mix64(hash)
 }
 
-/// Short words of hexadecimal digits are also the names of programs, such as `dd`.
+/// Returns whether a word looks like part of a hash or GUID. Shorter words of hexadecimal digits
+/// may be the names of programs, such as `dd`.
 fn is_identifier(word: &[u8]) -> bool {
     word.len() >= 4 && word.iter().all(u8::is_ascii_hexdigit)
 }
@@ -153,7 +155,8 @@ fn is_identifier(word: &[u8]) -> bool {
 /// The owner of an event's values.
 #[derive(Clone, Copy)]
 pub(crate) struct Owner {
-    /// The key of the host or cloud account, as erasure computes it.
+    /// The key of the host or cloud account. Erasing personal data derives the same key from a
+    /// name.
     pub key: u64,
     pub is_account: bool,
 }
@@ -233,11 +236,12 @@ fn network(event: &Event) -> Option<(Attribute, Observation<'_>)> {
 }
 
 fn of_authentication<'e>(event: &'e Event, auth: &Authentication) -> Observations<'e> {
-    // The arguments may be secrets.
+    // Only the program is kept, because the arguments may be secrets.
     let sudo_program = || text(event, "COMMAND")?.split(' ').next();
 
     let value = match (auth.activity, auth.outcome) {
         (AuthActivity::Logon, AuthOutcome::Success) => return of_logon(event, auth),
+        // `network` only serves to exclude sources such as the loopback address.
         (AuthActivity::Logon, AuthOutcome::Failure) if event.is_src_internal() => network(event)
             .and(event.dst.as_ref())
             .map(|dst| (Attribute::Target, Observation::FailedLogon(&dst.host))),
@@ -257,6 +261,7 @@ fn of_logon<'e>(event: &'e Event, auth: &Authentication) -> Observations<'e> {
         return [network(event), text(event, "user_agent").map(client), None];
     }
 
+    // The names of machine accounts end in `$`.
     let is_person = |name: &&str| !name.ends_with('$') && !auth.is_scheduled();
     let Some(account) = event.user.as_deref().filter(is_person) else { return [None; 3] };
     let logon = Observation::Logon(account, number(event, "LogonType"));
@@ -293,7 +298,8 @@ fn of_call<'e>(event: &'e Event, call: ApiCall<'e>) -> Observations<'e> {
     [network(event), call.user_agent.map(client), Some((attribute, Observation::Call(call)))]
 }
 
-/// Only CloudTrail marks its reading calls. Elsewhere, the verb starts the name or its last part.
+/// Returns whether an API call changes nothing. Only CloudTrail marks such calls. Elsewhere, the
+/// verb starts the name or its last part, as in `ListUsers` and `storage.objects.get`.
 fn is_read(event: &Event, operation: &str) -> bool {
     if let Some(Value::Bool(is_read_only)) = event.extra("readOnly") {
         return *is_read_only;
@@ -307,6 +313,8 @@ fn is_read(event: &Event, operation: &str) -> bool {
     })
 }
 
+/// Returns the driver, service, task, account or group whose creation an event records, or the
+/// target of outgoing RDP.
 fn of_windows_record(event: &Event) -> Option<(Attribute, Observation<'_>)> {
     let path = |noun, field| Some(Observation::Path(noun, text(event, field)?));
     let name = |noun, field| Some(Observation::Name(noun, text(event, field)?));
@@ -332,6 +340,7 @@ fn of_windows_record(event: &Event) -> Option<(Attribute, Observation<'_>)> {
     })
 }
 
+/// Returns the account or group in a message such as `new user: name=bob, UID=1001`.
 fn of_linux_record(event: &Event) -> Option<(Attribute, Observation<'_>)> {
     let (noun, prefix) = match event.origin.service.as_str() {
         "useradd" => ("account", "new user: name="),

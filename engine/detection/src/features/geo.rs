@@ -84,6 +84,7 @@ pub(super) fn is_location_field(name: &str) -> bool {
 
 /// Returns the location of an event's source, if any.
 pub fn location(event: &Event) -> Option<GeoPoint> {
+    // The record's own fields take precedence over those that enrichment has added.
     let (logged, added) = context::split(event);
     location_in(logged).or_else(|| location_in(added))
 }

@@ -67,7 +67,8 @@ impl Habits {
     /// Records a logon from a country. Returns whether that is new, and the account has had a known
     /// country since an earlier day.
     pub(super) fn add_country(&mut self, country: u64, time: Timestamp) -> bool {
-        // The bits of `observe` are below 8, so these keys differ from its own.
+        // Countries share the list with the values of `observe`, whose keys are salted with 0 to 7,
+        // so these use 8 and 9. `any_country` counts the days with any known country.
         let any_country = mix64(8) as u32;
         let key = mix64(mix64(country) ^ 9) as u32;
 

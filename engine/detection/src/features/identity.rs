@@ -4,6 +4,8 @@
 //! appear at several sites, and the logon's own site scores the event with them. Each event thus
 //! has one verdict, rules and models apply as usual, and a site that is cut off uses its local
 //! values.
+//!
+//! The identity site is not a network of its own: the other sites send it copies of their logons.
 
 use super::cross_shard::{CrossShardState, HOST_FIELDS, REPORT_FIELDS, network_hash};
 use super::geo::is_location_field;
@@ -28,7 +30,8 @@ const MAX_LOGS: usize = 65_536;
 /// Logs are tracked under this many IDs, which bounds the state that exists per ID.
 const SOURCE_IDS: u64 = 4_096;
 
-/// Counts that no site can exceed on its own, unless the identity site has missed logons.
+/// The counts of a logon's source and, below, of its account. The global count normally includes
+/// the local one, but the identity site may have missed logons, so the higher one is used.
 const SOURCE_COUNTS: [WindowField; 12] = [
     WindowField::AuthFailuresPair1d,
     WindowField::AuthEarlyLogonsSrc1d,
@@ -53,7 +56,8 @@ const ACCOUNT_COUNTS: [WindowField; 7] = [
     WindowField::AuthTravelSpeed,
 ];
 
-/// Comparisons with an account's history, of which one site knows only a part.
+/// Comparisons with an account's history. One site knows only a part of it, so the global value
+/// replaces the local one.
 const ACCOUNT_PROFILE: [WindowField; 6] = [
     WindowField::AuthNewCountryForUser,
     WindowField::AuthNewHostForUser,
@@ -121,7 +125,9 @@ pub struct IdentityState {
     presences: StateTable<Presence>,
     /// The offset up to which each log's logons are recorded, by site.
     positions: StateTable<u64>,
+    /// The results that were not empty, by log and offset, with which retries are answered.
     results: StateTable<GlobalWindows>,
+    /// Recognizes a record that is delivered again at another position.
     recent: RecentRecords,
 }
 
@@ -152,6 +158,7 @@ impl IdentityState {
         let results =
             logons.iter().map(|(log, logon)| self.observe_one(site, *log, logon)).collect();
 
+        // The positions advance only now, so that no logon of this request is taken for a retry.
         for (log, logon) in logons {
             let end = self.positions.touch(log ^ site.salt());
             *end = (*end).max(logon.position.offset.saturating_add(1));
@@ -200,6 +207,7 @@ impl IdentityState {
         let is_alone = before == Presence::Nowhere || before == Presence::One(site);
         let now = if is_alone { Presence::One(site) } else { Presence::Several };
         if now != before {
+            // Unlike `touch`, this marks the entry for the next checkpoint. It has no owner.
             *self.presences.touch_by(key, 0) = now;
         }
         !is_alone

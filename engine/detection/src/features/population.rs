@@ -228,6 +228,7 @@ impl Prevalence {
 struct Sweeps {
     /// Internal hosts to which connections failed, per hour.
     refused: RotatingWindow<DistinctSketch<4>>,
+    /// The time of the host's first connection, or the epoch until then.
     since: Timestamp,
     /// Number of days with a sweep, and the time of the latest sweep activity.
     days: u8,
@@ -253,7 +254,8 @@ impl Sweeps {
         if counts_as_day {
             self.days = self.days.saturating_add(1);
         }
-        // A host that never pauses never starts a second sweep.
+        // A new day needs a pause of half a day since this time, so that a host that sweeps without
+        // a break never gains the role of a scanner.
         self.latest = time;
     }
 }
@@ -299,6 +301,8 @@ impl HostProfile {
         skew: PROFILE_SKEW,
     };
 
+    /// Records that this host served `client` on the port of `to`. `inside` says whether the client
+    /// is internal.
     pub(super) fn record_client(
         &mut self,
         client: u64,
@@ -355,7 +359,7 @@ impl HostProfile {
         self.failing.is_finite()
     }
 
-    /// Records an outbound connection attempt.
+    /// Records an outbound connection attempt. `inside` says whether `host` is internal.
     pub(super) fn record_connection(
         &mut self,
         host: u64,
@@ -366,7 +370,7 @@ impl HostProfile {
     ) {
         self.update_failure_rate(time);
         self.attempts.now = self.attempts.now.saturating_add(1);
-        // Unanswered discovery datagrams are normal, so only TCP counts as a failure.
+        // Unanswered discovery datagrams are normal, so only failed TCP and lone probes count.
         let failed = flow.is_failed() && flow.protocol == Protocol::Tcp || flow.is_lone_probe();
         self.failed.now = self.failed.now.saturating_add(u32::from(failed));
 
@@ -407,6 +411,8 @@ impl HostProfile {
             return;
         }
 
+        // A window that falls short only halves a counter, so that an established role fades
+        // slowly.
         let min_reached = (MONITORING_MIN_SHARE * site.size()).max(MONITORING_MIN_HOSTS);
         let reaches_most = reached.estimate() >= min_reached;
         self.rounds = if reaches_most { self.rounds.saturating_add(1) } else { self.rounds / 2 };
@@ -485,6 +491,7 @@ impl HostProfile {
         self.failing += (share - self.failing) / (samples * damping);
     }
 
+    /// Merges two replicas. Sketches are united, and the rest comes from the more recent replica.
     pub(super) fn merged(&self, other: &Self) -> Self {
         let later = if other.attempts.start() >= self.attempts.start() { other } else { self };
         let mut clients = self.clients;

@@ -74,12 +74,14 @@ fn normalized_dir(path: &str) -> String {
         *name = "*";
     }
 
+    // A component counts as generated if over a third of it is digits.
     let generated = |part: &str| part.bytes().filter(u8::is_ascii_digit).count() * 3 > part.len();
     parts.iter().map(|part| if generated(part) { "*" } else { part }).collect::<Vec<_>>().join("/")
 }
 
 /// Classifies an account, so that all human users share one category.
 fn account_kind(user: &str) -> &'static str {
+    // Drop the domain of `CORP\name`. `0` is root's user ID, and machine accounts end in `$`.
     let name = user.rsplit('\\').next().unwrap_or(user);
     match name.to_ascii_lowercase().as_str() {
         "" | "-" => "nobody named",

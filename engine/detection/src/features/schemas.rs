@@ -12,7 +12,8 @@ use std::sync::Arc;
 /// Bump this whenever a built-in schema changes.
 pub const VERSION: u32 = 3;
 
-/// The name, group and unit of a numeric column, and whether it is a volume.
+/// The name, group and unit of a numeric column, and whether it is a volume. Volumes are the
+/// columns that the Bayesian mixture models.
 type NumericSpec = (&'static str, FeatureGroup, &'static str, bool);
 type CategorySpec = (&'static str, FeatureGroup);
 
@@ -175,6 +176,7 @@ pub fn for_class(class: EventClass) -> Schema {
     }
 }
 
+/// `tokens` is the size of the sequence detector's alphabet, or 0 if the class has no sequences.
 fn build(
     class: EventClass,
     numeric: &[NumericSpec],

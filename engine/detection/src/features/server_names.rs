@@ -80,8 +80,8 @@ pub(crate) fn is_internal(name: &str) -> bool {
     is_listed(&PRIVATE_DOMAINS, top) || Host::parse(name).is_internal()
 }
 
-/// Returns the part of a name that identifies its owner. The popularity of a hosting service says
-/// nothing about one of its customers.
+/// Returns the part of a name that identifies its owner. Under a shared domain that is the whole
+/// name, because the popularity of a hosting service says nothing about one of its customers.
 pub(super) fn owner_zone(name: &str) -> &str {
     if is_listed(&SHARED_DOMAINS, rows::registered_domain(name)) { name } else { rows::zone(name) }
 }

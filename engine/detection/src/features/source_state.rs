@@ -8,6 +8,7 @@ use crate::block::History;
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 
+/// Window widths, in seconds.
 pub const HOUR: f64 = 3_600.0;
 pub const TEN_MINUTES: f64 = 600.0;
 pub const MINUTE: f64 = 60.0;
@@ -21,16 +22,19 @@ const MAX_HOURS_AHEAD: i64 = 7 * 24;
 /// The current hour's sum and the mean of earlier hours.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct HourlySum {
+    /// The current hour since the epoch.
     hour: i64,
     sum: f32,
     mean: f32,
+    /// The number of earlier hours in `mean`, up to `BASELINE_HOURS`.
     hours: f32,
 }
 
 impl HourlySum {
     /// Adds `amount` to the current hour. A later hour first folds it into the baseline.
     pub fn add(&mut self, hour: i64, amount: f32) {
-        // An hour that far ahead came from a wrong date and would never close.
+        // Start at `hour` if nothing has been counted yet. Do so too if the current hour is far
+        // ahead, because it came from a wrong date and would never close.
         if (self.hours == 0.0 && self.sum == 0.0)
             || self.hour.saturating_sub(hour) > MAX_HOURS_AHEAD
         {
@@ -154,6 +158,8 @@ impl PairState {
             self.median_gap = gap;
         }
 
+        // The factors begin as 1.5 and about 1 / 1.5. The step never falls below 0.05, so that the
+        // estimate can follow a change.
         let step = (1.0 / count.sqrt()).max(0.05);
         self.median_gap *= if gap > self.median_gap { 1.0 + step * 0.5 } else { 1.0 - step * 0.33 };
 

@@ -9,6 +9,7 @@ use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::event::{Dns, Flow, Protocol, Value};
 
+/// SSH, Windows RPC, NetBIOS, SMB, RDP and WinRM.
 const ADMIN_PORTS: [u16; 7] = [22, 135, 139, 445, 3389, 5985, 5986];
 
 /// A sweep pings a host once or twice. A source that pings it more often is monitoring it.
@@ -18,7 +19,8 @@ const MAX_SWEEP_PINGS: f32 = 2.0;
 pub(super) fn is_echo_request(event: &Event, ports: [Option<u16>; 2]) -> bool {
     match event.extra("icmp_type") {
         Some(Value::Int(kind)) => matches!(kind, 8 | 128),
-        // Zeek stores the type as the source port, and NetFlow in the other port's high byte.
+        // Zeek stores the type as the source port, and NetFlow in the destination port's high byte.
+        // A record that has no type at all counts as an echo request.
         _ => matches!(
             ports,
             [Some(8 | 128), _] | [None | Some(0), Some(0x0800 | 0x8000)] | [None, None | Some(0)]
@@ -27,15 +29,18 @@ pub(super) fn is_echo_request(event: &Event, ports: [Option<u16>; 2]) -> bool {
 }
 
 /// Returns whether a flow is an unanswered probe, although its state does not show a failure.
+/// `pair_count` is the number of flows so far from its source to the same host and port.
 fn is_unanswered_probe(event: &Event, flow: &Flow, pair_count: f32) -> bool {
     let ports = [&event.src, &event.dst].map(|side| side.as_ref().and_then(|end| end.port));
     if flow.protocol == Protocol::Icmp {
-        // One-way records never show a reply. Monitoring usually sends several packets per check.
+        // One-way records never show a reply, so there a single packet counts as a probe.
+        // Monitoring usually sends several packets per check.
         let is_unanswered =
             flow.resp_packets.map_or(flow.orig_packets == Some(1), |replies| replies == 0);
         return is_unanswered && pair_count <= MAX_SWEEP_PINGS && is_echo_request(event, ports);
     }
 
+    // A packet from a lower port to an unprivileged one looks like a server's reply, not a probe.
     let is_to_client = matches!(ports, [Some(src), Some(dst @ 1_024..)] if src < dst);
     flow.is_lone_probe() && !is_to_client
 }
@@ -79,7 +84,8 @@ pub fn update_flow(
         }
     }
 
-    // Sampling reduces a working connection to a lone SYN, too.
+    // A working connection looks failed if the sensor missed one side, or if packet sampling kept
+    // only its SYN.
     let is_sampled = flow.state.is_failed() && event.extra("sampling_rate").is_some();
     window.set(WindowField::FlowOneSided, f32::from(flow.is_one_sided() || is_sampled));
     set_flow_fields(source, window);
@@ -93,6 +99,7 @@ fn set_flow_fields(source: &SourceState, window: &mut WindowValues) {
     window.set(WindowField::SrcPorts1m, source.ports.estimate());
     window.set(WindowField::SrcFailed1m, source.failed.total());
     window.set(WindowField::SrcFailedRatio1m, source.failed.total() / flows.max(1.0));
+    // These two may already hold the higher counts of the source's IPv6 network.
     window.raise(WindowField::SrcHosts10m, source.hosts_long.estimate());
     window.raise(WindowField::SrcFailed10m, source.failed_long.total());
     window.set(WindowField::SrcBytesOut1h, source.compact.bytes_out.current());

@@ -182,6 +182,8 @@ impl StateEntry {
 /// Returns the keys of the state of an account or host with exactly this name, at `products`.
 pub fn profile_keys<'a>(name: &str, products: impl IntoIterator<Item = &'a str>) -> Vec<u64> {
     let account = Entity::User(name.into()).id();
+    // Tables key an account by its entity ID or by the hash of its name, and a host by its own
+    // hash. API principals have one key per product.
     let own = [account.0, hash_bytes(name.as_bytes()), Host::parse(name).hash64()];
     own.into_iter()
         .chain(products.into_iter().map(|product| principal_key(account, product)))
@@ -226,6 +228,7 @@ pub(super) fn decode_entry<S: Checkpointed>(entry: &StateEntry) -> Result<S, Err
     let length = usize::from(u16::from_le_bytes(*length));
 
     let mut unpacked = unpack(packed, MAX_ENTRY_BYTES).ok_or_else(packing_error)?;
+    // Packing pads the bytes with zeros to a multiple of eight.
     let padding = unpacked.get(length..).ok_or_else(packing_error)?;
     if padding.iter().any(|byte| *byte != 0) {
         return Err(packing_error());

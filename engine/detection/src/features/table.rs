@@ -7,6 +7,9 @@
 //!
 //! Keys are already hashes (of entities or pairs), so they are not hashed again. No iteration order
 //! depends on the hasher.
+//!
+//! The `owner` of a change tells a checkpoint where the entry belongs. It is an entity's ID or, for
+//! state that several entities change, a mask of their groups.
 
 use domain::SiteId;
 use std::collections::HashMap;
@@ -32,6 +35,7 @@ impl Hasher for KeyHasher {
 
 struct Slot<V> {
     key: u64,
+    /// Whether the entry was used since the clock hand last passed it.
     used: bool,
     /// Whether the slot is in the changed list.
     changed: bool,
@@ -121,7 +125,8 @@ pub struct StateTable<V> {
     tenant: u8,
     /// Number of entries per tenant.
     tenant_counts: Vec<u32>,
-    /// The tenant that holds more than half of the capacity, if there is one.
+    /// The only tenant that can hold more than half of the capacity. `victim` checks whether it
+    /// does.
     largest: u8,
     tracks_changes: bool,
     /// Slots changed since the last checkpoint, in order of first change.
@@ -180,6 +185,8 @@ impl<V: Default> StateTable<V> {
     pub fn prefetch(&self, keys: &[u64]) {
         let slots = keys.iter().filter_map(|key| self.locate(*key));
         let slots: Vec<usize> = slots.map(|(position, _)| position).collect();
+        // Reading a field loads the slot, and `black_box` keeps the reads from being optimized
+        // away.
         std::hint::black_box(
             slots.into_iter().filter(|position| self.slots[*position].used).count(),
         );
@@ -294,6 +301,7 @@ impl<V: Default> StateTable<V> {
             self.index.remove(&old_key);
             self.tenant_counts[usize::from(old.tenant)] -= 1;
             self.losses.evicted += 1;
+            // A lookup applies the current site's salt, which cancels the one applied here.
             evict(old_key ^ site.salt(), old.value);
             position
         };

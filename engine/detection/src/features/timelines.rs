@@ -84,13 +84,15 @@ impl<V: Default + Clone> Timelines<V> {
     /// Returns the key of the entry that `event` counts in, and prepares that entry.
     pub fn select(&self, table: &mut StateTable<V>, key: u64, owner: u64, event: &Event) -> u64 {
         let Some((timeline, time)) = self.find(table, key, event) else {
+            // The event is too old for every timeline, so it takes over the oldest.
             let oldest = key_on(TIMELINES - 1, key);
             table.reset(oldest, owner);
             return oldest;
         };
 
         if time.is_some_and(|time| event.time.since(time) > MAX_JUMP) {
-            // If the date is wrong, the events that follow continue with a copy of this entry.
+            // The jump will expire this entry's windows, but its date may be wrong. Shift the
+            // timelines down by one, so that correctly dated events continue with a copy.
             for from in (timeline..TIMELINES - 1).rev() {
                 if let Some(entry) = table.peek(key_on(from, key)).cloned() {
                     *table.touch_by(key_on(from + 1, key), owner) = entry;

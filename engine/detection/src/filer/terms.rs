@@ -1,4 +1,6 @@
 //! Extracts the search terms of a flagged event.
+//!
+//! A finding keeps a limited number of terms, and their *rank* decides which ones stay.
 
 use domain::context::{Attribute, Party};
 use domain::entity::Entity;
@@ -10,7 +12,7 @@ use std::net::IpAddr;
 /// The part of a command line that is searched for files and URLs.
 const MAX_COMMAND_BYTES: usize = 2_048;
 
-/// The longest SID that is shown, which leaves room for the signature's name.
+/// The longest signature ID (SID) that is shown, which leaves room for the signature's name.
 const MAX_SID_BYTES: usize = 20;
 
 /// Adds the terms of `event`, except those that `finding` has as its entity or target. Returns
@@ -31,7 +33,8 @@ pub(super) fn add(terms: &mut Terms, finding: &Finding, event: &Event, verdict: 
     }
     collector.add_context(event);
 
-    // Among many guessed names, the accounts that exist matter, and those that logged on most.
+    // A spray tries more names than fit. Accounts that logged on rank first, then those that
+    // failed, and names that do not exist last.
     collector.rank = match &event.body {
         Body::Authentication(auth) if auth.invalid_user => TermRank::LAST,
         Body::Authentication(auth) if auth.outcome == AuthOutcome::Success => {
@@ -65,6 +68,7 @@ impl Collector<'_> {
 
     /// Adds the ends of an event that are neither the finding's entity nor its target.
     fn add_peers(&mut self, finding: &Finding, event: &Event) {
+        // The target of a query or a proxied request is the name, not the resolver or proxy.
         let is_dst_target = !matches!(event.body, Body::Dns(_)) && !event.is_proxied();
         let dst = if is_dst_target { None } else { event.dst.as_ref() };
 

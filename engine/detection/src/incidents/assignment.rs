@@ -1,4 +1,7 @@
 //! Chooses the key by which each finding is grouped, following rules 1 to 7 of the parent module.
+//!
+//! A *sweeper* is an external entity that reaches many internal hosts. A *crowd* is an entity that
+//! stands for many sources. *Background* is failed guessing and scanning from outside.
 
 use super::{
     ClassFamily, Escalations, FindingGroup, IncidentKey, MIN_SWEEP_HOSTS, background, intrusions,
@@ -94,8 +97,9 @@ impl<'a> GroupingContext<'a> {
         }
     }
 
-    /// Returns the target of the flood that `finding` reports, or whose edge it took for another
-    /// attack from outside.
+    /// Returns the target of the flood that `finding` belongs to. Besides the flood's own findings,
+    /// that covers external scans and anomalies at the same target and time, because the start and
+    /// end of a flood look like those.
     fn flood_target(&self, finding: &Finding) -> Option<Host> {
         let is_edge = matches!(finding.class, FindingClass::Scan | FindingClass::Anomaly)
             && !self.floods.is_empty()
@@ -108,12 +112,15 @@ impl<'a> GroupingContext<'a> {
         let is_during = |(first, last): &(Timestamp, Timestamp)| {
             first.since(finding.first_seen).max(finding.first_seen.since(*last)) <= FLOOD_MARGIN
         };
+        // A flooded network is stored as a name, such as `192.0.2.0/24`.
         let targets = [Host::Ip(address), Host::Name(floods::network(address).to_string().into())];
         targets
             .into_iter()
             .find(|target| self.floods.get(target).into_iter().flatten().any(is_during))
     }
 
+    /// Returns the host that a finding mainly targets: the filed one, or else the one inferred from
+    /// its targets.
     fn victim(&self, finding: &Finding) -> Option<Host> {
         let filed = self.filings.get(&finding.id).and_then(|filing| filing.victim.as_ref());
         filed
@@ -132,7 +139,8 @@ impl<'a> GroupingContext<'a> {
 
     /// Returns the key of the intrusion that `finding` belongs to.
     fn intrusion_key(&self, finding: &Finding) -> Option<IncidentKey> {
-        // A logon can be newer than the escalations.
+        // The escalations may have been computed before this finding arrived, so it is also checked
+        // for a logon by itself.
         let is_logon = || {
             is_external_source(finding, self.filings)
                 && !intrusions::logged_on_accounts(finding, self.filings).is_empty()
@@ -172,12 +180,14 @@ fn incident_key(
         return key;
     }
 
+    // An anomaly is grouped like its entity's classified finding.
     let primary = match finding.class {
         FindingClass::Anomaly => classified.unwrap_or(finding),
         _ => finding,
     };
     if context.escalations.background.contains(finding) {
         let week = background::week(finding.first_seen);
+        // A network that sweeps many hosts would otherwise open an incident for each of them.
         let is_sweep = network_sweeps::scanner_network(primary)
             .is_some_and(|network| context.sweeping_networks.contains(&network));
         let target = context.victim(primary).filter(|_| !is_sweep);
@@ -203,6 +213,7 @@ fn incident_key(
             Some(infected) if context.internal.contains(&infected) => {
                 return IncidentKey::Internal(infected);
             }
+            // The internal host has no incident to join, so the rules below apply.
             Some(infected) if is_internal(&infected) => {}
             // On a site with public addresses, the flagged end is the infected one.
             _ => return IncidentKey::Internal(finding.entity.clone()),

@@ -64,8 +64,9 @@ fn is_attempt(finding: &Finding) -> bool {
     }
 
     let rules = &finding.rules.counts;
-    // A cluster replicates only a sample of a longer list.
+    // A cluster replicates only a sample of a long list, so a full one may omit a serious rule.
     let are_rules_known = rules.len() < REPLICATED_INDICATORS;
+    // An account is recorded as a target only if a guess succeeded.
     let has_logon = replicated_targets(finding).any(|target| target_account(target).is_some());
 
     are_rules_known && rules.keys().all(|title| is_attempt_rule(title)) && !has_logon
@@ -106,6 +107,7 @@ impl<'a> Sightings<'a> {
 /// arrived is thus judged by itself: a scan notifies nobody, and a break-in does so at once.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Background {
+    /// Whether a finding is background, for those where `is_attempt` gives the wrong answer.
     overrides: BTreeMap<FindingId, bool>,
 }
 

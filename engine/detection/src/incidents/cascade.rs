@@ -13,11 +13,12 @@ use std::collections::BTreeMap;
 /// The longest time between an attack on a victim and the victim's own attack, in seconds.
 const MAX_DELAY_SECS: f64 = 86_400.0;
 
-/// An escalated finding can become a cause in turn, but its effect cannot.
+/// The rounds of escalation. A finding that the first round raises to medium severity can be a
+/// cause in the second, where the cascade ends.
 const MAX_HOPS: usize = 2;
 
-/// Returns whether a finding's targets may have been taken over. Every host is scanned, and the
-/// hypotheses of the models are too uncertain.
+/// Returns whether a finding's targets may have been taken over. Scans do not count, because every
+/// host is scanned. Neither do hypotheses, which the window models make without a rule.
 fn can_compromise(finding: &Finding) -> bool {
     let is_attack = matches!(
         finding.class,
@@ -30,8 +31,10 @@ fn can_compromise(finding: &Finding) -> bool {
     is_attack && !finding.is_hypothesis()
 }
 
-/// Signatures do not count, because they often match a victim's response.
+/// Returns whether an internal host or account attacks other hosts. Signatures do not count,
+/// because they often match a victim's response.
 fn attacks_others(finding: &Finding, subjects: &Subjects<'_>) -> bool {
+    // The account of a brute-force finding is its victim, not the attacker.
     let is_guessed =
         finding.class == Class::BruteForce && matches!(finding.entity, Entity::User(_));
     let is_attack = matches!(
@@ -97,7 +100,8 @@ pub(super) fn escalate<'a>(
 /// Returns the last attack that began before `effect`, and ended at most a day before it.
 fn latest_cause<'a>(causes: &[&'a Finding], effect: &Finding) -> Option<&'a Finding> {
     let earlier = &causes[..causes.partition_point(|cause| cause.first_seen < effect.first_seen)];
-    // A finding lasts at most an hour.
+    // The causes are sorted by their start and last at most an hour, so the search can stop at
+    // those that began over a day and an hour ago.
     let is_near =
         |cause: &&Finding| effect.first_seen.since(cause.first_seen) <= MAX_DELAY_SECS + 3_600.0;
     let mut near = earlier.iter().copied().rev().take_while(is_near);

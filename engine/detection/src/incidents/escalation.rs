@@ -53,7 +53,8 @@ impl Benign {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Escalations {
     by_finding: BTreeMap<FindingId, Escalation>,
-    /// The last step of the chain that each finding is part of.
+    /// The last step of the chain that each finding is part of. A last step maps to itself, unless
+    /// it is also an earlier step of another chain.
     chain_ends: BTreeMap<FindingId, FindingId>,
     pub(super) intrusions: Intrusions,
     pub(super) background: Background,
@@ -163,7 +164,8 @@ impl Escalations {
             }
 
             for step in earlier {
-                // The end of one chain continues in the next.
+                // A step stays in its first chain. If it was the end of that chain, it links to
+                // this one, so that both join one incident.
                 let link = self.chain_ends.entry(step.id).or_insert(end.id);
                 if *link == step.id {
                     *link = end.id;

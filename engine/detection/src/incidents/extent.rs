@@ -13,8 +13,9 @@ pub struct Extent<'a> {
 }
 
 /// Returns the accounts and hosts that the attacker reached. The targets of a scan or of failed
-/// guessing change all the time.
+/// guessing are left out, because they change all the time.
 fn victims(finding: &Finding) -> impl Iterator<Item = &Text> {
+    // An account is recorded as a target only if a guess succeeded.
     let has_access = finding.class == FindingClass::LateralMovement
         || replicated_targets(finding).any(|target| target_account(target).is_some());
     replicated_targets(finding).filter(move |_| has_access)

@@ -24,11 +24,12 @@ pub(super) fn logged_on_accounts<'a>(finding: &'a Finding, filings: &'a Filings)
         replicated_targets(finding).filter_map(|target| target_account(target)).collect();
 
     let may_hold_logon = match finding.class {
-        // The sample of a wide attack's targets may have lost the account.
+        // Only a sample of many targets is replicated, which may omit the account.
         FindingClass::BruteForce => accounts.is_empty() && super::has_many_targets(finding),
         FindingClass::InitialAccess | FindingClass::LateralMovement => true,
         _ => false,
     };
+    // A filing's top users are those of successful logons and of critical events.
     if may_hold_logon && let Some(filing) = filings.get(&finding.id) {
         accounts.extend(filing.terms.top_users());
     }
@@ -58,7 +59,8 @@ struct Logon<'a> {
 impl<'a> Logon<'a> {
     fn new(finding: &'a Finding, subjects: &Subjects<'_>, filings: &Filings) -> Option<Self> {
         let is_external = super::is_external_source(finding, filings);
-        // Inside, administrators set off the rules for remote access every day.
+        // An internal source counts only if it guessed a password, which is a critical finding.
+        // Administrators set off the rules for remote access every day.
         let is_guessed = finding.class == FindingClass::BruteForce
             && finding.severity == Severity::Critical
             && matches!(finding.entity, Entity::Host(_))
@@ -85,8 +87,10 @@ impl<'a> Logon<'a> {
     fn explains(&self, accounts: &[Entity], hosts: &[Entity]) -> bool {
         let is_on_host = hosts.iter().any(|host| self.hosts.contains(host));
         match accounts.iter().find(|account| self.accounts.contains(account)) {
-            // Every host has its own root.
+            // A default name such as `root` is a different account on each host, so the host must
+            // match too.
             Some(account) => is_on_host || !account.with_text(is_default_account),
+            // Activity without an account is attributed only if the logon's host is certain.
             None => accounts.is_empty() && is_on_host && self.hosts.len() == 1,
         }
     }

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Merges the groups of a host that logs spell differently, as `WS1` and `ws1.corp.example`. The
 /// earliest one keeps its key. If several domains have a host of that name, none is merged.
 fn join_spellings(groups: &mut [FindingGroup<'_>]) {
+    // For each short name, the indices of its groups and their domains.
     let mut namesakes = BTreeMap::<Text, Vec<(usize, Option<Text>)>>::new();
     for (index, group) in groups.iter().enumerate() {
         let IncidentKey::Internal(Entity::Host(Host::Name(name))) = &group.key else { continue };
@@ -57,11 +58,13 @@ pub(super) fn join_hosts<'a>(
         let Some(address @ Host::Ip(_)) = host(&groups[index]) else { continue };
         let address = Entity::Host(address.clone());
         let findings = std::mem::take(&mut groups[index].findings);
+        // A filed name is a pair of time and name, so the greatest is the latest.
         let own = findings.iter().filter(|finding| finding.entity == address);
         let latest = own.filter_map(|finding| filed_name(finding)).max();
 
         for finding in findings {
-            // A remote peer's finding follows the host that had the address last.
+            // A finding about the address goes to the name filed with it. Others, such as that of
+            // the host's C2 server, follow the host that had the address last.
             let name = filed_name(finding).filter(|_| finding.entity == address).or(latest);
             let destination = name.and_then(|(_, name)| indices.get(name)).unwrap_or(&index);
             groups[*destination].findings.push(finding);

@@ -14,6 +14,7 @@ pub(super) fn scanner_network(finding: &Finding) -> Option<IpNet> {
     (address.is_ipv6() && finding.class == FindingClass::Scan).then(|| floods::network(address))
 }
 
+/// Returns the /64 networks in which several addresses together scan at least `MIN_SWEEP_HOSTS`.
 pub(super) fn find(findings: &[Finding], internal: &BTreeSet<&Entity>) -> BTreeSet<IpNet> {
     let mut networks: BTreeMap<IpNet, (BTreeSet<&Entity>, BTreeSet<Host>)> = BTreeMap::new();
     for finding in findings {

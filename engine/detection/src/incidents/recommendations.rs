@@ -21,6 +21,7 @@ pub(super) fn steps(main: &Finding, is_internal: bool) -> Vec<&'static str> {
         _ => None,
     };
 
+    // The most specific key with steps wins. The parent of `T1110.003` is `T1110`.
     let technique = main.technique.as_deref();
     let parent = technique.and_then(|id| id.split('.').next());
     let keys = [special, technique, parent, Some(main.class.name())];
@@ -36,6 +37,7 @@ pub(super) fn background_guessing_steps() -> Vec<&'static str> {
 /// calls, sign-ins to a service, or requests to an unnamed server.
 fn steps_without_host(main: &Finding, is_internal: bool) -> Option<Vec<&'static str>> {
     let has_calls = replicated_targets(main).any(|target| target_call(target).is_some());
+    // A target that is neither a call nor an account means that a host is involved.
     if !has_calls && replicated_targets(main).any(|target| target_account(target).is_none()) {
         return None;
     }
@@ -51,10 +53,12 @@ fn steps_without_host(main: &Finding, is_internal: bool) -> Option<Vec<&'static 
     }
 }
 
-/// Returns the steps of the paragraph in `recommendations.txt` whose first line lists `key`.
+/// Returns the steps of the paragraph in `recommendations.txt` whose first line lists `key`. The
+/// keys are separated by spaces, and each further line is a step that starts with a dash.
 fn block(key: &str) -> Option<Vec<&'static str>> {
     static BLOCKS: LazyLock<BTreeMap<&str, Vec<&str>>> = LazyLock::new(|| {
         let mut blocks = BTreeMap::new();
+        // The first paragraph is a comment.
         let paragraphs = include_str!("recommendations.txt").split("\n\n").skip(1);
         for (keys, text) in paragraphs.filter_map(|block| block.split_once('\n')) {
             let steps = || text.lines().filter_map(|line| line.strip_prefix("- ")).collect();

@@ -65,10 +65,12 @@ impl<'a> Subjects<'a> {
             .map(|address| (address, self.host(address, Timestamp::from_micros(i64::MAX))))
     }
 
-    /// An address stands for the host that had it last at that time, or else first.
+    /// Returns a host's canonical form. An address stands for the name that it had at `time`, or
+    /// for its first name if none was known yet.
     fn host(&self, host: &Host, time: Timestamp) -> Entity {
         let name = short_name(host).or_else(|| {
             let names = self.names.get(host)?;
+            // The empty text sorts first, so the range ends just before a second after `time`.
             let earlier = names.range(..(time.plus_secs(1.0), Text::default())).next_back();
             let (_, name) = earlier.or(names.first())?;
             Some(name.clone())
@@ -94,6 +96,7 @@ impl<'a> Subjects<'a> {
 
     /// Returns whether the subject of a finding or signal belongs to the organization.
     pub fn is_internal(&self, id: FindingId, entity: &Entity) -> bool {
+        // The time only chooses among an address's names, and any named host counts as internal.
         match self.subject(id, entity, Timestamp::default()) {
             Entity::Host(address @ Host::Ip(_)) => {
                 address.is_internal()
@@ -136,7 +139,8 @@ impl<'a> Subjects<'a> {
         replicated_targets(finding).filter_map(|target| target_account(target)).map(account)
     }
 
-    /// Returns the personal accounts that acted in a finding's events. Guessed names did not.
+    /// Returns the personal accounts that acted in a finding's events. The names in guessing and
+    /// scans were only tried, and those ending in `$` are machines.
     pub fn acting_accounts(&self, finding: &Finding) -> impl Iterator<Item = Entity> + use<'a> {
         let has_actors = !matches!(finding.class, FindingClass::BruteForce | FindingClass::Scan);
         let filing = self.filings.get(&finding.id).filter(|_| has_actors);

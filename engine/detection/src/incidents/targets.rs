@@ -18,10 +18,13 @@ pub fn target_host(target: &str) -> Option<(Host, Option<u16>)> {
         return None;
     }
 
+    // Strip a protocol, as in `[2001:db8::1]:443/tcp`.
     let body = match target.rsplit_once('/') {
         Some((body, proto)) if proto.starts_with(|c: char| c.is_ascii_alphabetic()) => body,
         _ => target,
     };
+    // The end of an IPv6 address looks like a port. The whole text is tried as an address unless it
+    // has both a protocol and a colon.
     let plain = body.trim_start_matches('[').trim_end_matches(']');
     let portless = body.len() == target.len() || !body.contains(':');
     if portless && let Ok(ip) = plain.parse() {

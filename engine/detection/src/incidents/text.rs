@@ -1,4 +1,7 @@
 //! Incident titles and sort order. A title names the entity and the worst thing that happened.
+//!
+//! A *hypothesis* is a finding that the window models made without a rule. A *crowd* is an entity
+//! that stands for many sources.
 
 use super::intrusions::logged_on_accounts;
 use super::{Actor, ClassFamily, FindingGroup, IncidentKey, target_host};
@@ -87,6 +90,7 @@ fn shorten(name: &impl ToString) -> String {
     let name = name.to_string();
     match name.chars().count().saturating_sub(MAX_NAME_CHARS) {
         0 => name,
+        // One more character makes room for the ellipsis.
         excess => std::iter::once('…').chain(name.chars().skip(excess + 1)).collect(),
     }
 }
@@ -212,7 +216,7 @@ fn internal_title(entity: &Entity, findings: &[&Finding], filings: &Filings) -> 
         (FindingClass::BruteForce, Some(targets)) => {
             format!(": {} against {targets}", brute_force(&similar))
         }
-        // Much ordinary software also calls home at regular intervals.
+        // The title is hedged, because much ordinary software also connects at regular intervals.
         _ if activity.starts_with("C2 beaconing") => format!(": Possible {activity}"),
         _ => format!(": {activity}"),
     };
@@ -340,7 +344,8 @@ fn intrusion_title(source: &Entity, findings: &[&Finding], filings: &Filings) ->
 
 /// Returns the title for password guessing that succeeded, if the findings show any.
 fn break_in_title(findings: &[&Finding], filings: &Filings) -> Option<String> {
-    // A logon early in a spray is only suspicious until the spray is recognized.
+    // A critical finding marks a source that guessed a password. Its other findings count too,
+    // because a logon early in a spray ranks lower while the spray is not yet recognized.
     let guessing = || findings.iter().filter(|finding| finding.class == FindingClass::BruteForce);
     let attackers: BTreeSet<&Entity> = guessing()
         .filter(|finding| finding.severity == Severity::Critical)

@@ -1,4 +1,7 @@
 //! Finds slow intrusions: weak signals of several tactics on one host or account within a week.
+//!
+//! A *subject* is a host or account under its canonical name. Its evidence consists of findings of
+//! low severity and of *signals*: model scores just below the alert threshold.
 
 use super::escalation::RaisedFinding;
 use super::subjects::Subjects;
@@ -7,10 +10,11 @@ use domain::technique::class_tactic;
 use domain::{Filings, Finding, FindingId, Severity, Timestamp};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// Administration alone often shows three tactics.
+/// The ATT&CK tactics that make an intrusion. Administration alone often shows three.
 const MIN_TACTICS: usize = 4;
 
-/// The tactics that need a finding. One unusual activity can give model scores of several classes.
+/// How many of those tactics must come from findings and not only from signals, because one unusual
+/// activity can give signals of several classes.
 const MIN_FINDING_TACTICS: usize = 2;
 
 pub(super) const WINDOW_SECS: f64 = 7.0 * 86_400.0;
@@ -52,7 +56,8 @@ pub(super) fn escalate<'a>(
     let Some(start) = findings.first().map(|finding| finding.first_seen) else { return Vec::new() };
     let mut by_subject = unusual_findings(findings, subjects, is_benign);
 
-    // A signal counts only if no finding has its ID, and its subject has an unusual finding.
+    // A signal counts only if its subject has an unusual finding, and if it did not itself become a
+    // finding, which would have the same ID.
     let mut signals: BTreeMap<FindingId, _> =
         filings.iter().filter_map(|(id, filing)| Some((*id, filing.signal.as_ref()?))).collect();
     for finding in findings {

@@ -28,6 +28,8 @@ pub(super) struct Membership {
 }
 
 impl VerdictProcessor {
+    /// Records an event that a rule or the models matched. `membership` is `None` if it is in no
+    /// finding.
     pub(super) fn note_match(
         &mut self,
         features: &FeatureBatch,
@@ -54,7 +56,8 @@ impl VerdictProcessor {
         self.publish(matched, is_stored, finalized);
     }
 
-    /// `row` is the index in `batch` of the event that raised the alert.
+    /// Records an alert of the window detectors, which always counts as a model alert. `row` is the
+    /// index in `batch` of the event that raised it.
     pub(super) fn note_window_match(
         &self,
         batch: &EventBatch,

@@ -19,7 +19,8 @@ pub struct WindowAlert {
 }
 
 impl VerdictProcessor {
-    /// Records a signal from the event at `index` of `batch`, unless an alert would be dropped.
+    /// Records a score just below the alert threshold, from the event at `index` of `batch`. It is
+    /// dropped in the same cases as an alert is in `add_window_alert`.
     pub fn add_weak_signal(
         &mut self,
         batch: &EventBatch,
@@ -35,8 +36,9 @@ impl VerdictProcessor {
         }
     }
 
-    /// Reports an alert on an event of `batch`, unless an exception covers the models there or the
-    /// event is part of a flood or an old password, which have their own findings.
+    /// Reports an alert on an event of `batch`, unless an exception covers the models there. It is
+    /// also dropped if the event is part of a flood or a device's retry of an old password, which
+    /// have their own findings.
     pub fn add_window_alert(
         &mut self,
         batch: &EventBatch,
@@ -45,6 +47,7 @@ impl VerdictProcessor {
     ) {
         let event = &batch.events[example.verdict.event as usize];
         let hour = event.time.hour();
+        // `batch` may join several batches. Stored rows count from the start of the original one.
         let row = example.verdict.event - finalized.span.rows.start;
         if finalized.explained.contains(&row) {
             return;
@@ -69,12 +72,15 @@ impl VerdictProcessor {
         } else {
             let technique = class.technique().map(Text::from);
             let subject = FindingSubject { entity, class, technique };
+            // A window has no count of repeats. The aggregator may choose another finding than
+            // `id`, one that stands for many sources.
             let outcome = self.aggregator.add_as(subject, source, event, verdict, 0);
             let Some(added_to) = finalized.record_outcome(outcome, hour, class) else { return };
             id = added_to;
             finalized.aggregated.push((id, row));
         }
 
+        // Count the event as flagged, unless its own verdict already was.
         if let Err(index) = finalized.flagged.binary_search(&row) {
             finalized.flagged.insert(index, row);
             finalized.count(hour, CounterKind::Attacks(class));

@@ -28,6 +28,8 @@ const DASH_VARIANTS: usize = 5;
 /// Parses a user's rules, unless their YAML exceeds a limit.
 pub fn parse_within_budget(yaml: &str) -> Result<SigmaCollection, String> {
     let size = budgets::yaml::check(yaml).map_err(|error| error.to_string())?;
+    // With Sigma's `action: global` or `action: repeat`, a document inherits another one's content.
+    // In the worst case, each document is as large as the whole file.
     let shares_parts =
         yaml.contains("action") && (yaml.contains("global") || yaml.contains("repeat"));
     if shares_parts && size.saturating_mul(yaml.matches("\n---").count()) > MAX_REPEATED_BYTES {
@@ -109,11 +111,14 @@ fn value_size(modifiers: &[Modifier], value: &SigmaValue) -> usize {
         return patterns::compiled_size(&text.original);
     }
     if text.contains_wildcards() {
+        // A wildcard string runs as a regular expression, which is measured without case folding.
         return patterns::compiled_size(&sigma_string_to_regex(&text.parts, false));
     }
     plain_size(modifiers, value)
 }
 
+/// Returns the memory of a value without any automaton. Under `|windash`, there is a copy for each
+/// combination of spellings of its dashes.
 fn plain_size(modifiers: &[Modifier], value: &SigmaValue) -> usize {
     let SigmaValue::String(text) = value else { return VALUE_BYTES };
     let dashes =

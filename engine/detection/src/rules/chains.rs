@@ -103,6 +103,8 @@ impl Chains {
 
         let invalid_group = || format!("`group-by` needs one of {}", GROUP_FIELDS.join(", "));
         let [group] = &correlation.group_by[..] else { return Err(invalid_group()) };
+        // A Sigma alias gives each step its own field, so that the `target` of one step can be
+        // matched with the `host` of the next.
         let alias = correlation.aliases.iter().find(|alias| alias.alias == *group);
         let mut steps = Vec::with_capacity(rules.len());
         for &(name, rule) in &rules {
@@ -181,6 +183,7 @@ impl Chain {
     fn find(&self, periods: &[Step], field: FieldReader<'_, '_>) -> Vec<ChainMatch<'_>> {
         let mut found = Vec::new();
         for steps in self.group_by_step(periods.len(), field).values() {
+            // A group that first appeared at a later step lacks the earlier ones.
             if steps.iter().any(Vec::is_empty) {
                 continue;
             }
@@ -210,6 +213,8 @@ impl Chain {
         let mut deadline = periods[end].last;
         for candidates in earlier {
             let begun = candidates.partition_point(|&index| periods[index].first <= deadline);
+            // An unordered chain ends at its latest finding, so that it is not found again from
+            // each of its other steps.
             let step = candidates[..begun]
                 .iter()
                 .copied()

@@ -77,6 +77,7 @@ struct CorrelationUsage {
 /// The windows of all correlation groups.
 #[derive(Debug, Default)]
 pub struct CorrelationStates {
+    /// Keyed by the correlation's index, the site and the values of the `group-by` fields.
     groups: BTreeMap<(u16, SiteId, Vec<Option<String>>), CorrelationGroup>,
     /// The site of the events that follow.
     pub site: SiteId,
@@ -112,8 +113,9 @@ impl CorrelationStates {
         self.losses
     }
 
-    /// Adds an event matched by `key` to the correlation at `index`. Returns the result if the
-    /// condition now holds and is not suppressed.
+    /// Adds an event at `secs` since the epoch to the correlation at `index`. `key` identifies the
+    /// rule or correlation that matched it. Returns the result if the condition now holds and is
+    /// not suppressed.
     pub fn update(
         &mut self,
         index: u16,
@@ -158,6 +160,7 @@ impl CorrelationStates {
         let mean = total / by_correlation.len().max(1);
         let mut median_ranks = BTreeMap::new();
         for (index, CorrelationUsage { size, mut ranks }) in by_correlation {
+            // A correlation that uses less than half of the mean keeps all of its groups.
             if size >= mean / 2 {
                 ranks.sort_unstable();
                 median_ranks.insert(index, ranks[(ranks.len() - 1) / 2]);
@@ -287,6 +290,7 @@ fn distinct_value(event: &impl Event, fields: &[String]) -> Option<String> {
     let mut joined = String::new();
     for (i, field) in fields.iter().enumerate() {
         if i > 0 {
+            // The ASCII unit separator keeps `ab`, `c` apart from `a`, `bc`.
             joined.push('\u{1f}');
         }
         let value = event.get_field(field)?;
@@ -306,8 +310,9 @@ fn check(window: &WindowState, correlation: &CompiledCorrelation) -> Option<f64>
     if let (WindowState::Temporal { rule_hits }, CorrelationType::TemporalOrdered) =
         (window, correlation_type)
     {
-        // rsigma backtracks over all hits when no ordering exists. Greedily taking the earliest hit
-        // that is late enough is always correct and needs one pass.
+        // Rule out a wrong order first, because rsigma would backtrack over all hits to find that.
+        // Greedily taking the earliest hit that is late enough is always correct and needs one
+        // pass.
         let mut from = i64::MIN;
         for reference in rule_refs {
             from = *rule_hits.get(reference)?.iter().find(|&&secs| secs >= from)?;

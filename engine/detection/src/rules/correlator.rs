@@ -72,9 +72,10 @@ pub struct CorrelationInput {
     pub time: Timestamp,
     /// The matching rules, ascending.
     pub rules: Vec<u32>,
-    /// The fields that their correlations read, if the event has them.
+    /// The fields that their correlations read, if the event has them, by the index of their name.
     pub fields: Vec<(u32, FieldValue)>,
-    /// The input for the built-in host rules of one operating system, if those form a separate set.
+    /// The built-in rules of each operating system may form a separate set, which is loaded on
+    /// first use. This is the index of that set, and the input for it.
     pub hosts: Option<(usize, Box<CorrelationInput>)>,
 }
 
@@ -93,9 +94,12 @@ pub struct CorrelatorCounts {
     pub resets: u64,
 }
 
-/// Presents the fields of an input or a fired correlation as an rsigma event.
+/// Presents the fields of an input or a fired correlation as an rsigma event. Correlations read
+/// fields only by name, so the other methods of the trait return nothing.
 enum FieldsEvent<'a> {
+    /// The names of all correlated fields, and the values by their index in those.
     Input(&'a [Box<str>], &'a [(u32, FieldValue)]),
+    /// The names and values of a fired correlation's group.
     Fired(&'a [(String, String)]),
 }
 
@@ -148,7 +152,8 @@ impl Correlator {
         let mut by_rule: BTreeMap<u32, Vec<u16>> = BTreeMap::new();
         let mut by_correlation: BTreeMap<u16, Vec<u16>> = BTreeMap::new();
         for (index, correlation) in set.correlations.iter().enumerate() {
-            // The keys come from `rule_key` and `correlation_key`.
+            // A key is `r12` for rule 12 or `c3` for correlation 3. The loader generates them, so
+            // the numbers always parse.
             for key in &correlation.compiled.rule_refs {
                 if let Some(rule) = key.strip_prefix('r') {
                     by_rule.entry(rule.parse().unwrap_or(u32::MAX)).or_default().push(index as u16);
@@ -281,5 +286,6 @@ fn build_hit(correlation: &LoadedCorrelation, result: FiredCorrelation) -> RuleH
         result.group.into_iter().map(|(name, value)| (name.into(), value.into())).collect();
     fields.push((kind.into(), format_number(result.value)));
     fields.push(("timespan_seconds".into(), format_number(compiled.timespan_secs as f64)));
+    // `true` marks the hit as that of a correlation.
     correlation.template.hit(fields, true)
 }

@@ -85,6 +85,7 @@ impl RuleDiagnoser {
             candidate.id.as_deref() == Some(rule) || candidate.title == rule
         };
         let rule = parse_within_budget(yaml).ok()?.rules.into_iter().find(named)?;
+        // Refuse a rule that would take too much memory to compile.
         compiled_size(&rule.detection).ok()?;
 
         let part = |(name, detection): (&String, &Detection)| {
@@ -189,6 +190,7 @@ impl DetectionPart {
         field: Option<String>,
         expected: String,
     ) -> Option<Self> {
+        // The only selection needs a name for the condition to refer to. Any will do.
         let name = "it".to_owned();
         let mut alone = rule.clone();
         alone.detection.conditions = vec![ConditionExpr::Identifier(name.clone())];
@@ -221,6 +223,7 @@ impl DetectionPart {
                 let closest = |a: &&Self, b: &&Self| {
                     a.match_fraction(view).total_cmp(&b.match_fraction(view))
                 };
+                // `max_by` returns the last of equals, so reversing prefers the first alternative.
                 if let Some(part) = parts.iter().rev().max_by(closest) {
                     part.items(view, out);
                 }
@@ -312,6 +315,7 @@ fn condition_fraction(condition: &ConditionExpr, fractions: &BTreeMap<&str, f32>
                 Quantifier::All => mean(shares.into_iter()),
                 Quantifier::Any => shares.first().copied().unwrap_or_default(),
                 Quantifier::Count(0) => f32::from(shares.iter().all(|share| *share < 1.0)),
+                // For `N of`, average the best N selections. Any that are missing count as 0.
                 Quantifier::Count(count) => {
                     let missing = std::iter::repeat(0.0);
                     mean(shares.into_iter().chain(missing).take(*count as usize))

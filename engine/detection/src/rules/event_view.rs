@@ -63,6 +63,7 @@ pub struct EventView<'a> {
     src: OnceCell<AddressText>,
     dst: OnceCell<AddressText>,
     names: OnceCell<FieldNames>,
+    /// All strings of the event, one per line, built for the first keyword search.
     texts: OnceCell<String>,
     pub(crate) cache: Option<&'a PatternCache>,
 }
@@ -70,11 +71,13 @@ pub struct EventView<'a> {
 /// A summary of the names of an event's untyped fields. Rules ask for dozens that it lacks.
 #[derive(Debug)]
 struct FieldNames {
-    /// One bit per name, at its [`Self::position`].
+    /// A Bloom filter with one bit per name, at its [`Self::position`].
     filter: [u64; 8],
     /// Whether a name has spaces, which Sigma omits from the names of Windows fields.
     has_spaces: bool,
+    /// Whether a field is a map. `filter` then cannot rule out a path, which may lead into the map.
     has_maps: bool,
+    /// Whether the log is read by built-in code, and not by a YAML parser.
     is_native: bool,
 }
 
@@ -219,6 +222,7 @@ impl<'a> EventView<'a> {
         }
 
         for (_, value) in logged(self.event) {
+            // Returning `false` continues the search, so every string is visited.
             any_text(value, MAX_VALUE_DEPTH, &mut |text| {
                 visit(Cow::Borrowed(text));
                 false
@@ -261,8 +265,8 @@ fn untyped<'v, K: AsRef<str>>(fields: &'v [(K, Value)], path: &str) -> Option<&'
     })
 }
 
-/// Looks up a field in the event of a parser. The exact name takes precedence. Otherwise the lookup
-/// ignores case, because each export of a cloud log spells the names differently.
+/// Looks up a field in an event from a YAML parser. The exact name takes precedence. Otherwise the
+/// lookup ignores case, because each export of a cloud log spells the names differently.
 fn nested_value<'v>(fields: &'v [(Text, Value)], path: &str) -> Option<EventValue<'v>> {
     if let Some((_, value)) = fields.iter().find(|(name, _)| name == path) {
         return Some(comparable(value));
@@ -286,6 +290,7 @@ fn elements(value: &Value) -> &[Value] {
 /// Collects the values at `path`, descending into every element of a list.
 fn collect_nested<'v>(fields: &'v [(Text, Value)], path: &str, found: &mut Vec<&'v Value>) {
     for (name, value) in fields {
+        // This gives the rest of the path after `name`, which is empty if the path ends here.
         match path_after(path, name) {
             None => {}
             Some("") => found.push(value),

@@ -86,6 +86,7 @@ pub fn matched_fields(result: &EvaluationResult) -> Vec<(Text, Text)> {
     fields
 }
 
+/// Formats a matched value. A window's count is an estimate, and is shown as a whole number.
 fn format_field(name: &str, value: &Value) -> Text {
     let field = name.strip_prefix(WINDOW_PREFIX).and_then(WindowField::parse);
     match value.as_f64() {

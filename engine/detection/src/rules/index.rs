@@ -31,7 +31,7 @@ const COMMON_STRINGS: &str = concat!(
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct IndexSlot {
     pub field: u16,
-    /// `None` if the test does not search for a string.
+    /// The pattern's index within its field, or `None` if the test does not search for a string.
     pub text: Option<u32>,
 }
 
@@ -61,7 +61,8 @@ struct IndexedField {
     field: Field,
     path: Box<str>,
     path_id: Option<PathId>,
-    /// Without a set, every pattern may occur and the prefilters compare.
+    /// The strings that tests search for. If there is no automaton for them, each is assumed to
+    /// occur, and the prefilters compare the value themselves.
     patterns: Option<PatternSet>,
     /// Whether any rule is triggered by this field.
     has_triggers: bool,
@@ -169,16 +170,19 @@ fn frequency(test: &FieldTest, names: &FieldTable) -> u64 {
             let base = if COMMON_STRINGS.contains(text) {
                 COMMON_FREQUENCY
             } else {
+                // Each character makes a string four times as rare, down to 1 at six characters.
                 4096 >> (2 * text.len().min(6))
             };
             uses * uses + base
         }
+        // Equality with a number, such as an event ID, is taken to be the rarest test.
         None if matches!(test.check, ValueCheck::Is(_)) => 1,
         None => COMMON_FREQUENCY,
     }
 }
 
-/// Returns the least frequent set of tests of which one must hold for the prefilter to pass.
+/// Returns the least frequent set of tests of which one must hold for the prefilter to pass. The
+/// result includes their total `cost`. It is `None` if no such set exists, as for a negation.
 fn rarest<'g>(
     prefilter: &'g Prefilter,
     cost: &dyn Fn(&FieldTest) -> u64,
@@ -299,6 +303,7 @@ impl IndexedField {
             field,
             path: path.into(),
             path_id,
+            // The whole event is long and rarely has a keyword, so its search gets a quick screen.
             patterns: PatternSet::new(&by_index, field == Field::AllStrings),
             has_triggers: false,
             by_text: vec![Vec::new(); patterns.len()],
@@ -345,6 +350,7 @@ impl IndexedField {
             EventValue::Str(text) => text.parse().ok(),
             EventValue::Int(number) => Some(*number as f64),
             EventValue::Float(number) => Some(*number),
+            // A list may hold any of the numbers.
             EventValue::Array(_) => {
                 for triggered in self.by_number.values() {
                     set_bits(rules, triggered);
@@ -413,7 +419,7 @@ impl<'v> FieldLookups<'_, 'v> {
         {
             let mut values = nested.get(id);
             let first = values.next()?;
-            // Among several values, the view gives precedence to the exact name.
+            // Several values are left to the view, which gives precedence to the exact name.
             if values.next().is_none() {
                 return Some(comparable(first));
             }
@@ -431,6 +437,8 @@ impl<'v> FieldLookups<'_, 'v> {
     pub fn evaluate(&self, slot: IndexSlot, check: &ValueCheck) -> Option<bool> {
         let lookup = self.lookup(slot.field.into());
         let Some(value) = &lookup.value else { return Some(false) };
+        // The search tells whether the pattern occurs, but not where. That settles a miss and
+        // `Contains`, whereas an anchored check must still compare.
         match (slot.text.and_then(|text| lookup.found.contains(text)), check, value) {
             (Some(false), ..) => Some(false),
             (Some(true), ValueCheck::Contains(_), EventValue::Str(_)) => Some(true),

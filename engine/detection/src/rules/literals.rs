@@ -11,13 +11,15 @@ const MAX_LITERALS: usize = 256;
 /// Maximum size of a character class that is expanded: enough for the digits.
 const MAX_CLASS_SIZE: usize = 10;
 
-/// Returns literals of which every match contains at least one, ignoring case.
+/// Returns literals of which every match contains at least one, ignoring case. For example,
+/// `(Get|Set)-Item\s+\w+` gives `get-item` and `set-item`.
 pub(super) fn required_literals(expression: &str) -> Option<Vec<String>> {
     // Try byte classes first: Unicode classes dominate the parse time and are rarely needed.
     let bytes = ParserBuilder::new().unicode(false).utf8(false).build().parse(expression);
     let parsed = bytes.ok().or_else(|| regex_syntax::parse(expression).ok())?;
 
     let found = extract(&parsed);
+    // An empty literal occurs everywhere, which makes the whole set useless.
     (shortest(&found) > 0).then_some(found)
 }
 
@@ -49,6 +51,7 @@ fn extract_from_sequence(parts: &[Hir]) -> Vec<String> {
         }
     };
 
+    // All strings that the current run of parts can match. An empty run matches the empty string.
     let mut run = vec![String::new()];
     for part in parts {
         let texts = expand(part);
@@ -57,6 +60,7 @@ fn extract_from_sequence(parts: &[Hir]) -> Vec<String> {
             continue;
         }
 
+        // The run ends here. The next starts with this part if it expands, and otherwise after it.
         keep_if_better(extract(part));
         keep_if_better(std::mem::replace(&mut run, texts.unwrap_or_else(|| vec![String::new()])));
     }
@@ -123,10 +127,11 @@ fn expand_class(class: impl Iterator<Item = char>) -> Option<Vec<String>> {
 /// Lowercases a letter, if regex case folding and string lowercasing agree on it.
 fn fold_case(letter: char) -> Option<char> {
     match letter {
-        // Non-ASCII case variants of ASCII letters.
+        // The long s and the Kelvin sign, which regular expressions match with ASCII letters.
         '\u{17f}' => Some('s'),
         '\u{212a}' => Some('k'),
         _ if letter.is_ascii() => Some(letter.to_ascii_lowercase()),
+        // Any other non-ASCII character is usable only if it has no case.
         _ => (letter.to_lowercase().eq([letter]) && letter.to_uppercase().eq([letter]))
             .then_some(letter),
     }

@@ -47,6 +47,7 @@ pub(super) struct LoadedRule {
     /// Whether the rule's hits are reported. A rule that only feeds correlations is silent,
     /// following Sigma's `generate`.
     pub emits: bool,
+    /// Whether a correlation refers to the rule.
     pub feeds: bool,
 }
 
@@ -101,6 +102,7 @@ pub(super) fn fields_read<'c>(
 #[derive(Default)]
 struct ParsedRules {
     rules: Vec<LoadedRule>,
+    /// The filters and, below, the correlations, each with the name of its file.
     filters: Vec<(FilterRule, String)>,
     correlations: Vec<(CorrelationRule, String)>,
     problems: Vec<LoadProblem>,
@@ -257,6 +259,7 @@ impl ParsedRules {
                 self.warn(&file, format!("{}: refers to unknown rules: {unknown}", filter.title));
             }
 
+            // Try each filter on an empty engine first, so that an invalid one is reported by name.
             let compiles = Engine::new().apply_filter(&filter).map_err(|error| error.to_string());
             match compiles.and_then(|()| self.charge(size_of_copies(&filter, self.rules.len()))) {
                 Ok(()) => valid.filters.push(filter),
@@ -264,7 +267,8 @@ impl ParsedRules {
             }
         }
 
-        // All at once, because the engine rebuilds its index after each call.
+        // An engine merges the filters into its rules, which are then copied back. They are added
+        // all at once, because it rebuilds its index after each call.
         let mut engine = Engine::new();
         engine.extend_compiled_rules(self.rules.iter().filter_map(|rule| rule.compiled().cloned()));
         if let Err(error) = engine.add_collection(&valid) {
@@ -301,6 +305,7 @@ pub(super) fn documents(yaml: &str) -> Vec<&str> {
     let mut start = 0;
     let mut offset = 0;
     for line in yaml.split_inclusive('\n') {
+        // With Sigma's `action` key, a document inherits the content of another.
         if line.starts_with("action:") {
             return vec![yaml];
         }
@@ -325,7 +330,8 @@ fn title(document: &str) -> Option<&str> {
 }
 
 /// Condenses a parser error to one line. The parser quotes an invalid condition after its line
-/// number, which is used to recognize the legacy aggregation syntax.
+/// number and a bar, as in `1 | selection | count() > 5`. A second bar therefore reveals the
+/// aggregation syntax of Sigma 1, which gets a message of its own.
 fn condense_error(error: &str) -> String {
     let quoted = |line: &str| line.trim_start().starts_with(|c: char| c.is_ascii_digit());
     if error.lines().any(|line| quoted(line) && line.matches('|').count() > 1) {
@@ -440,7 +446,7 @@ fn order_correlations(
 /// Makes a temporal correlation without a condition require all its rules, as Sigma specifies.
 /// rsigma 0.15 requires only one.
 fn require_all_rules(rule: &mut CorrelationRule, yaml: &str) {
-    // The parsed default cannot be distinguished from an explicit `gte: 1`.
+    // The parsed default cannot be distinguished from an explicit `gte: 1`, so the YAML is checked.
     let has_condition = |document: &str| {
         yaml_serde::from_str::<yaml_serde::Value>(document).is_ok_and(|parsed| {
             parsed["title"] == rule.title.as_str() && !parsed["correlation"]["condition"].is_null()

@@ -5,6 +5,8 @@
 //! channel and event ID (`taxonomy`). `product: watchfire` matches events from any product, and its
 //! categories are the event classes and `any`. Routes are computed once per kind of event and
 //! cached.
+//!
+//! A *native* product is read by built-in code, and any other by a YAML parser.
 
 use super::taxonomy::{
     ALIASES, APPLICATION, CHANNELS, EVENT_ID_CATEGORIES, KEY_CREATED, KEY_DELETED,
@@ -100,6 +102,8 @@ impl Facets<'_> {
         if self.product == WEB_SERVER && category == "proxy" {
             return false;
         }
+        // Sigma's `application` category covers the products of YAML parsers. An empty product
+        // stands for one that no rule names.
         class_categories(self.class).contains(&category)
             || self.kind.contains(&category)
             || (category == APPLICATION && !self.product.is_empty() && !is_native(self.product))
@@ -157,7 +161,8 @@ pub(super) struct Router {
     linux_routes: Vec<OnceLock<Box<[u16]>>>,
 }
 
-/// A set of names, each with an index. Every event looks up two, and hashes compare faster.
+/// A set of names, each with an index. They are searched by hash, which is faster than comparing
+/// strings for the product and service of every event.
 #[derive(Debug)]
 struct Names {
     /// Ascending.
@@ -182,6 +187,7 @@ impl Names {
         found.ok().filter(|index| self.names[*index] == name).unwrap_or(self.len())
     }
 
+    /// Returns the name at `index`, or an empty one for the index that stands for all others.
     fn name(&self, index: usize) -> &str {
         self.names.get(index).map_or("", String::as_str)
     }
@@ -189,6 +195,7 @@ impl Names {
 
 impl Router {
     pub fn new(sources: Vec<RuleSource>) -> Self {
+        // Routing treats these three specially, so they need an index even if no rule names them.
         let products = sources.iter().filter_map(|source| source.product.as_deref());
         let products = Names::new(products.chain(["linux", "windows", WEB_SERVER]));
 
@@ -269,6 +276,7 @@ impl Router {
         };
 
         self.kinds[row].get_or_init(|| {
+            // All events of the row share this route, so the class comes from the row too.
             let (_, _, kind) = EVENT_ID_CATEGORIES[row];
             let is_process_start = kind.contains(&"process_creation");
             let class = if is_process_start { EventClass::Process } else { EventClass::Generic };
@@ -315,6 +323,8 @@ pub(super) fn describe_source(event: &Event) -> String {
     if matching.is_empty() { name } else { format!("{name} ({})", matching.join(", ")) }
 }
 
+/// Returns the event ID. Sysmon's registry key event becomes a pseudo ID for creation or deletion,
+/// because Sigma has a category for each.
 fn event_id(event: &Event) -> Option<i64> {
     let id = match event.extra("EventID")? {
         Value::Int(id) => *id,

@@ -59,6 +59,7 @@ pub fn summary(title: &str) -> Option<RuleSummary> {
 /// delay every command that lists incidents. A test compares the result with the loaded rules.
 fn summarize(document: &str) -> Option<(String, RuleSummary)> {
     let title = document.lines().find_map(|line| line.strip_prefix("title: "))?;
+    // In single-quoted YAML, a quote is escaped by doubling it.
     let title = match title.strip_prefix('\'') {
         Some(quoted) => quoted.strip_suffix('\'')?.replace("''", "'"),
         None => title.trim_matches('"').to_owned(),

@@ -62,6 +62,7 @@ impl PatternSet {
             return self.search(text);
         };
 
+        // All pattern sets share the cache, and are told apart by their address.
         let owner = std::ptr::from_ref(self).addr();
         let mut entries = cache.0.borrow_mut();
         let search = || CacheEntry { owner, text: text.into(), found: self.search(text) };
@@ -81,6 +82,7 @@ impl PatternSet {
 
         let mut found = Vec::new();
         for hit in self.automaton.find_overlapping_iter(&text) {
+            // The bits are allocated at the first hit, so a value without any needs none.
             found.resize(self.automaton.patterns_len().div_ceil(64), 0);
             let pattern = hit.pattern().as_usize();
             found[pattern / 64] |= 1 << (pattern % 64);
@@ -91,7 +93,9 @@ impl PatternSet {
 
 /// Lowercases `text`, unless it has one of the [`SPECIAL_CASE_LETTERS`].
 fn lowercase(text: &str) -> Option<String> {
-    // Most non-ASCII text is ASCII with a few signs, as in `Microsoft® Windows®`.
+    // Most non-ASCII text is ASCII with a few signs, as in `Microsoft® Windows®`. Only the chunks
+    // with such characters are decoded. If lowercasing changes none of them, the faster ASCII
+    // conversion suffices.
     const CHUNK: usize = 32;
     let chunks = (0..).step_by(CHUNK).zip(text.as_bytes().chunks(CHUNK));
     let offsets = chunks

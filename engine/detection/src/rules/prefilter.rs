@@ -23,6 +23,7 @@ use std::ops::RangeInclusive;
 /// A conservative approximation of a rule's condition.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Prefilter {
+    /// A condition that only the engine can decide.
     Unknown,
     All(Vec<Prefilter>),
     Any(Vec<Prefilter>),
@@ -32,8 +33,8 @@ pub(super) enum Prefilter {
     AnyPattern(PatternTests),
 }
 
-/// Alternative searches in one indexed field. Rules list up to hundreds, so their patterns are
-/// stored apart, where they can be ruled out without loading the tests.
+/// Alternative searches in one indexed field. Rules list up to hundreds, so the indices of their
+/// patterns are stored in a parallel array, where they can be ruled out without loading the tests.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct PatternTests {
     field: u16,
@@ -341,7 +342,7 @@ fn from_item(item: &DetectionItem) -> Prefilter {
         let must_exist = item.values == [SigmaValue::Bool(true)];
         return if must_exist { necessary(path, ValueCheck::Present) } else { Prefilter::Unknown };
     }
-    // A missing field matches only `null`.
+    // Every test fails on a missing field, but `null` matches one, so the engine must decide.
     if item.values == [SigmaValue::Null] {
         return Prefilter::Unknown;
     }
@@ -364,7 +365,7 @@ fn from_keyword(value: &SigmaValue, field: &FieldSpec) -> Prefilter {
         }
     }
 
-    // The empty path is not the name of any field.
+    // Keywords have no field. They are indexed under the empty path, which no real field has.
     over_all_strings(from_value("", value, field))
 }
 
@@ -402,6 +403,8 @@ fn from_value(path: &str, value: &SigmaValue, field: &FieldSpec) -> Prefilter {
     let text = match value {
         SigmaValue::Null => return necessary(path, ValueCheck::Present),
         SigmaValue::Bool(flag) => return necessary(path, ValueCheck::Bool(*flag)),
+        // A string is not plain if it has `*` or `?`, which are no wildcards in a regular
+        // expression.
         SigmaValue::String(text) => match text.as_plain() {
             Some(text) => text,
             None if has(Modifier::Re) => text.original.clone(),
@@ -476,6 +479,7 @@ fn encoded(value: &SigmaValue, field: &FieldSpec) -> Option<Vec<String>> {
     }
 
     let mut field = field.clone();
+    // The value is compiled on its own, and the engine rejects `|all` with a single value.
     field.modifiers.retain(|modifier| *modifier != Modifier::All);
     let item = DetectionItem { field, values: vec![value.clone()] };
     match compile_detection(&Detection::AllOf(vec![item])).ok()? {

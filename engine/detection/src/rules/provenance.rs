@@ -30,6 +30,7 @@ pub(super) fn version<'t>(
     disabled: impl Iterator<Item = &'t str>,
 ) -> Text {
     let mut parts: Vec<blake3::Hash> = texts.map(|text| blake3::hash(text.as_bytes())).collect();
+    // The key is no secret. It only keeps an ID from hashing like a file with the same text.
     parts.extend(disabled.map(|id| blake3::keyed_hash(&[0; 32], id.as_bytes())));
     parts.sort_unstable_by_key(|hash| *hash.as_bytes());
 

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 /// Maximum number of batches that wait for an earlier one. Beyond this, the gap is abandoned and
 /// counted, so that a part lost with its shard cannot stall the pipeline. The value is twice the
-/// number of batches that the credits allow in flight at the maximum shard count.
+/// number of batches that the pipeline's flow control allows in flight at the maximum shard count.
 pub const MAX_PENDING_BATCHES: usize = 16_384;
 
 /// The reason why a part was rejected.

@@ -44,6 +44,8 @@ pub fn longest_literal(pattern: &str) -> String {
     literals.max_by_key(String::len).unwrap_or_default()
 }
 
+/// Presents a lookup by name as an rsigma event. It has no strings to search, so keywords never
+/// match.
 struct Fields<'r, 'a>(&'r dyn Fn(&str) -> Option<EventValue<'a>>);
 
 impl rsigma_eval::Event for Fields<'_, '_> {

@@ -141,6 +141,7 @@ fn wildcards_to_regex(item: &mut DetectionItem) {
     for value in &mut item.values {
         number_as_text(value);
         if let SigmaValue::String(text) = value {
+            // This gives `^…$` without a flag for ignoring case, which the modifiers supply.
             let anchored = sigma_string_to_regex(&text.parts, false);
             let mut regex = anchored.as_str();
             if open_start {

@@ -113,6 +113,7 @@ fn build_hit(rule: &LoadedRule, result: &EvaluationResult, view: &EventView<'_>)
         fields.insert(0, ("src_role".into(), role.into()));
     }
     crate::floods::annotate(&mut fields, view.event(), view.windows());
+    // `false` marks the hit as that of a plain rule, not of a correlation.
     rule.template.hit(fields, false)
 }
 
@@ -152,6 +153,7 @@ pub struct RuleSet {
     pub(super) correlations: Arc<[LoadedCorrelation]>,
     /// Names of all fields that correlations read.
     pub(super) names: Arc<[Box<str>]>,
+    /// The parsed form of each of `names`.
     fields: Vec<Field>,
     /// Whether the set includes [`HOST_RULES`].
     hosts: bool,
@@ -177,6 +179,7 @@ impl std::fmt::Debug for RuleSet {
 impl RuleSet {
     /// Loads `(name, YAML)` files, and the built-in rules if `pack` is set. Skips invalid rules.
     pub fn load(pack: bool, files: &[(String, String)]) -> (Self, Vec<LoadProblem>) {
+        // Without custom files, nothing refers to the host rules, so they can load on first use.
         if pack && files.is_empty() {
             let (set, problems) = Self::build(built_in_files(None), std::iter::empty());
             let version = version(PACK.iter().map(|(_, yaml)| *yaml), std::iter::empty());
@@ -419,6 +422,8 @@ impl RuleSet {
             let host_matches = Self::host_rules(system).evaluate_own(view);
             matched.hits.extend(host_matches.hits);
             if let Some(host_input) = host_matches.correlation {
+                // The host set has its own rule indices, so its input is nested in this set's. An
+                // input without rules carries it if none of this set matched.
                 let empty = CorrelationInput { rules: Vec::new(), ..host_input.clone() };
                 let input = matched.correlation.get_or_insert(empty);
                 input.hosts = Some((system, Box::new(host_input)));

@@ -6,7 +6,7 @@
 
 use domain::EventClass;
 
-/// Returns whether a product's logs have a format of their own, and no parser in YAML.
+/// Returns whether a product's logs are read by built-in code, and not by a YAML parser.
 #[inline]
 pub(super) fn is_native(product: &str) -> bool {
     matches!(product, "csv" | "json" | "linux" | "ocsf" | "suricata" | "windows" | "zeek")
@@ -50,7 +50,7 @@ pub(super) const EVENT_ID_CATEGORIES: &[EventIdCategories] = &[
     ("sysmon", &[19, 20, 21], &["wmi_event"]),
     ("sysmon", &[22], &["dns_query"]),
     ("sysmon", &[23], &["file_delete"]),
-    // The second name is the legacy one.
+    // `clipboard_change` is Sigma's earlier name for this category.
     ("sysmon", &[24], &["clipboard_capture", "clipboard_change"]),
     ("sysmon", &[25], &["process_tampering"]),
     // Event 26 is event 23 without the archived copy. Only one of them is logged.

@@ -3,6 +3,8 @@
 //! On such devices the voters rank events well, but thresholds calibrated on other devices flag
 //! little. The unused false positive budget is therefore spent on the top-ranked events at the end
 //! of the run. These events are not findings and trigger no storage, notification or response.
+//!
+//! Scores are *tails*: −log10 of the probability that a benign event scores at least as high.
 
 use domain::{EntityId, Event, Text, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -64,17 +66,20 @@ pub struct NewDeviceDigest {
     devices: BTreeMap<EntityId, TrackedDevice>,
     /// Highest score first. Ties go to the earlier event.
     events: Vec<(EntityId, UnusualEvent)>,
-    /// The admission threshold of the target of the last [`Self::drain_into`].
+    /// The lowest score in the digest that this one was last drained into, if that is full. Lower
+    /// scores would be dropped there, so they are not collected.
     floor: f32,
     /// Number of events from devices that did not fit.
     pub dropped: u64,
 }
 
 impl NewDeviceDigest {
-    /// Returns `true` if the event's entity is a local device. External hosts are always new.
+    /// Returns `true` if the event's entity is a local device. External hosts do not count, because
+    /// new ones appear all the time.
     pub fn is_local_device(event: &Event) -> bool {
         match &event.src {
             Some(_) => event.is_src_internal() && !event.is_api_call(),
+            // Without a source or an account, a host's own record is about that host.
             None => event.is_host_activity() && event.user.is_none() && event.dst.is_some(),
         }
     }
@@ -98,6 +103,8 @@ impl NewDeviceDigest {
         score > self.min_score().max(self.floor)
     }
 
+    /// Returns the score that an event must exceed: that of the last stored one if the digest is
+    /// full.
     fn min_score(&self) -> f32 {
         self.events.get(MAX_EVENTS - 1).map_or(MIN_UNUSUAL_TAIL, |(_, lowest)| lowest.score)
     }

@@ -91,7 +91,8 @@ impl Density {
         }
     }
 
-    /// Returns −ln of the density at `row`, or 0 if there are no components.
+    /// Returns −ln of the density at `row`, or 0 if there are no components. `logs` is a reusable
+    /// scratch buffer.
     #[inline(always)]
     pub fn neg_log_density(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) -> f32 {
         if self.active.is_empty() {
@@ -117,7 +118,8 @@ impl Density {
         -(max + math::ln(sums.iter().sum()))
     }
 
-    /// Returns each active component's responsibility for `row`, in the order of `active`.
+    /// Returns each active component's responsibility for `row`, the probability that the row came
+    /// from it, in the order of `active`.
     pub fn responsibilities(&self, row: &[f32]) -> Vec<f64> {
         let mut logs = Vec::new();
         self.log_joint(row, &mut logs);

@@ -120,6 +120,8 @@ impl ComponentColumn {
     /// Updates the normal-gamma prior with the `sum` and the sum of `squares` of a component's
     /// `rows`. `shape` is that of the precision's posterior.
     fn from_sums(rows: f64, sum: f64, squares: f64, shape: f64) -> Self {
+        // `scatter` is the sum of squared distances from the sample's mean, and `prior_scatter`
+        // accounts for that mean's distance from the prior's, which is 0.
         let sample_mean = if rows > 0.0 { sum / rows } else { 0.0 };
         let scatter = (squares - sample_mean * sum).max(0.0) + VARIANCE_FLOOR * rows;
         let prior_scatter =
@@ -155,6 +157,7 @@ impl Mixture {
     /// Computes the posterior (Bishop 10.58 to 10.66, with diagonal precisions).
     pub fn from_statistics(statistics: &MixtureStatistics) -> Self {
         let components = statistics.rows.len();
+        // The Dirichlet prior on the weights amounts to one row, shared by all components.
         let prior = 1.0 / components.max(1) as f64;
         let total: f64 = statistics.rows.iter().sum::<f64>() + prior * components as f64;
 
@@ -183,7 +186,7 @@ impl Mixture {
     }
 
     /// Converts each component's distance in `parts` to its responsibility, in place (Bishop
-    /// 10.46). Returns the log of the normalizer.
+    /// 10.46). Returns the log of the normalizer. `base` holds each component's `log_constant`.
     fn responsibilities(base: &[f64], parts: &mut [f64]) -> f64 {
         for (part, base) in parts.iter_mut().zip(base) {
             *part = base - 0.5 * *part;
@@ -273,6 +276,7 @@ fn draw_centres(rows: &[f64], width: usize, components: usize, rng: &mut Rng) ->
             remaining < 0.0
         });
 
+        // No row is drawn if all coincide with a centre, or through rounding.
         let centre = row(drawn.unwrap_or(count - 1));
         for (index, distance) in nearest.iter_mut().enumerate() {
             *distance = distance.min(squared_distance(row(index), centre));

@@ -5,6 +5,9 @@
 //! frequencies, and only the largest counts: score = −ln p(volumes) + 5 · max surprisal.
 //! `posterior` is the supervised part, which classifies findings and quantifies its confidence.
 //! Encoding and calibration live elsewhere.
+//!
+//! *Volumes* are the numeric columns that the schema marks as such, for example bytes and packets.
+//! A *surprisal* is −ln of a value's frequency in training.
 
 pub mod density;
 pub mod mixture;
@@ -232,6 +235,7 @@ impl Bayes {
         let columns =
             &self.mixture.columns[component * amounts.len()..(component + 1) * amounts.len()];
 
+        // A value is unusual if it lies over one standard deviation from the component's mean.
         let z_score = |index: &usize| {
             (f64::from(amounts[*index]) - columns[*index].mean).abs()
                 / columns[*index].variance.sqrt()

@@ -137,6 +137,8 @@ impl Posterior {
 
 /// Returns the bounds of the 95% interval around the posterior probability `means[class]`.
 fn credible_interval(class: usize, means: &[f64], joints: &[LogJoint]) -> (f64, f64) {
+    // The logit is the class's log joint minus the log of all others' sum. Each of the others adds
+    // to its variance by its squared share of that sum.
     let others = || (0..means.len()).filter(|&other| other != class);
     let rest: f64 = others().map(|other| means[other]).sum();
     let rest_variance: f64 = if rest > 0.0 {

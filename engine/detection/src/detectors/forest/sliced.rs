@@ -3,6 +3,9 @@
 //! A row goes right at exactly those splits of a column whose thresholds its value reaches, so one
 //! search per value yields the outcome of every split in the forest. A set of rows then descends
 //! each tree as a bit mask. Path lengths are added in tree order, as for a single row.
+//!
+//! A *tile* is up to 256 rows. Each tree has 256 *leaf slots*, and a slot's number spells the path
+//! to it, with a 1 for each right turn. The children of heap position `i` are `2i` and `2i + 1`.
 
 use super::tree::{DEPTH, SLOTS, Tree};
 use crate::rank::RankIndex;
@@ -71,6 +74,7 @@ impl SlicedForest {
     pub(super) fn path_lengths(&self, trees: &[Tree], rows: &[f32]) -> Vec<f32> {
         let width = self.columns.len();
         let count = rows.len() / width;
+        // `add_lengths` works on eight rows at a time, so the sums are padded.
         let mut sums = vec![0.0; count.next_multiple_of(8)];
         let outcome_count = self.columns.last().map_or(0, |column| column.range.end);
         let mut outcomes = Vec::with_capacity(outcome_count);
@@ -121,6 +125,7 @@ impl SlicedForest {
     /// Adds the path lengths of a tile's rows in each tree to `sums`.
     #[inline(always)]
     fn add_lengths(&self, trees: &[Tree], outcomes: &[RowSet], sums: &mut [f32]) {
+        // All rows start at the root.
         let mut reached = [[u64::MAX; WORDS]; 2 * SLOTS];
         for (splits, tree) in self.trees.iter().zip(trees) {
             let slots = transpose(descend(splits, outcomes, &mut reached));
@@ -140,7 +145,8 @@ fn index_splits(tree: &Tree, columns: &[ColumnThresholds]) -> Box<[Split]> {
     tree.splits()
         .map(|(position, node)| {
             let ColumnThresholds { thresholds, range } = &columns[node.column as usize];
-            // A forest has under 26,000 splits and columns.
+            // The table has at most an entry per split and one per column, which makes under
+            // 26,000, so the index fits.
             let outcome = (range.start + thresholds.count_below(node.threshold)) as u16;
             Split { outcome, position, level: position.ilog2() as u8 }
         })
@@ -165,14 +171,16 @@ fn toggle(a: RowSet, b: RowSet) -> RowSet {
 }
 
 /// Returns the rows that turn right on each level, deepest first: the bits of their leaf slots.
-/// `reached` holds the rows at each heap position, of which only the root's are read.
+/// `reached` is scratch space for the rows at each heap position. Only the root's entry must be set
+/// on entry, because every other one is written before it is read.
 #[inline(always)]
 fn descend(
     splits: &[Split],
     outcomes: &[RowSet],
     reached: &mut [RowSet; 2 * SLOTS],
 ) -> [RowSet; DEPTH] {
-    // A running total avoids both a loop per level and a dependency through memory.
+    // `total` is the XOR of all right turns so far, and `totals` its value at the end of each
+    // level. Unlike one accumulator per level, it needs no inner loop and stays in a register.
     let mut total = NO_ROWS;
     let mut totals = [NO_ROWS; DEPTH];
     for split in splits {
@@ -211,6 +219,7 @@ fn transpose(mut sets: [RowSet; DEPTH]) -> [RowSet; DEPTH] {
 fn swap_blocks<const SIZE: usize>(sets: &mut [RowSet; DEPTH], mask: u8) {
     let mask = u64::from_le_bytes([mask; 8]);
     for pair in 0..DEPTH / 2 {
+        // Enumerate the indices that have the bit `SIZE` clear.
         let low = pair / SIZE * 2 * SIZE + pair % SIZE;
         let first = sets[low];
         let second = sets[low + SIZE];

@@ -83,6 +83,8 @@ impl Tree {
         let mut stored = StoredTree::default();
         let mut rows: Vec<usize> = (0..count).collect();
 
+        // Each entry is a range of `rows` and its depth. The left child is pushed last, so that the
+        // nodes are stored in preorder.
         let mut stack = vec![(0, count, 0)];
         while let Some((start, end, depth)) = stack.pop() {
             let node_rows = &mut rows[start..end];
@@ -122,12 +124,15 @@ impl Tree {
         let mut sizes = stored.sizes.iter();
         let mut columns = stored.columns.iter();
 
+        // Each entry is a heap position and its depth, starting with the root.
         let mut stack = vec![(1usize, 0usize)];
         let mut total = 0usize;
         while let Some((position, depth)) = stack.pop() {
             let &column = columns.next().ok_or("tree is truncated")?;
             if column == LEAF {
                 let &size = sizes.next().ok_or("leaf without a size")?;
+                // A leaf with several rows adds the expected depth of the subtree that was not
+                // grown.
                 let length = (depth as f64 + average_path(usize::from(size))) as f32;
                 tree.lengths[slots_below(position)].fill(length);
                 tree.sizes[slots_below(position).start] = size;

@@ -143,6 +143,7 @@ impl GradientSum {
         }
     }
 
+    /// Returns how much a leaf with these rows reduces the loss, up to a constant factor.
     fn gain(self) -> f64 {
         self.gradient * self.gradient / (self.hessian + L2_PENALTY)
     }
@@ -153,6 +154,7 @@ impl GradientSum {
 struct Split {
     gain: f64,
     column: usize,
+    /// The last bin that goes left.
     bin: usize,
 }
 
@@ -242,6 +244,7 @@ impl Leaf {
         ]
     }
 
+    /// Returns the leaf's contribution to the log-odds: a Newton step, scaled by the learning rate.
     fn value(&self, learning_rate: f64) -> f32 {
         (-learning_rate * self.sum.gradient / (self.sum.hessian + L2_PENALTY)) as f32
     }

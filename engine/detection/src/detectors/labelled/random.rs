@@ -43,6 +43,7 @@ impl<'a> TrainingSet<'a> {
             let value = (self.share(rows.len() - attacks, attacks) / trees as f64) as f32;
             let mut node = Node::leaf(value);
 
+            // The children are numbered after this node and all that are still queued.
             let first_child = nodes.len() + queue.len() + 1;
             let is_mixed = (1..rows.len()).contains(&attacks);
             if is_mixed
@@ -100,6 +101,7 @@ impl<'a> TrainingSet<'a> {
             sides[usize::from(values[row] >= threshold)][usize::from(self.attack[row])] += 1;
         }
 
+        // This is half of a side's Gini impurity, times its weighted number of rows.
         let impurity = |[benign, attacks]: [usize; 2]| benign as f64 * self.share(benign, attacks);
         Some(Split { column, threshold, impurity: impurity(sides[0]) + impurity(sides[1]) })
     }

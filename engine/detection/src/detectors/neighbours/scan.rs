@@ -4,6 +4,9 @@
 //! is stored. CPUs sum dozens of byte differences per instruction. Such a sum overestimates by at
 //! most the rounding errors of the row and the point, which gives a lower bound on the distance.
 //! The remaining points are compared exactly, so the prefilter never changes the result.
+//!
+//! Distances are Manhattan distances. Points are compared in *groups* of 32, one per *lane*, and
+//! columns in *chunks* of eight.
 
 use super::{MAX_NEIGHBOUR_COLUMNS, NEIGHBOUR_POINTS};
 
@@ -79,6 +82,7 @@ pub(super) struct Neighbour {
 const NO_NEIGHBOUR: Neighbour = Neighbour { distance: f32::INFINITY, point: u32::MAX };
 
 impl PointIndex {
+    /// Indexes the points of a row-major matrix with `width` columns.
     pub(super) fn new(values: &[f32], width: usize) -> Self {
         let mut varying_columns = 0;
         let mut columns: Vec<ColumnRange> =
@@ -140,6 +144,8 @@ impl PointIndex {
 
     /// Returns the sum of byte differences at or above which no point is nearer than `limit`.
     fn prune_threshold(&self, limit: f32, row: &QuantizedRow) -> i16 {
+        // The clamped distance is common to all points, so only the rest is converted to cells.
+        // Every error widens the bound. The kernel has already subtracted the points' own errors.
         let remaining = limit * (1.0 + SLACK) - row.clamp_distance * (1.0 - SLACK);
         let max_error = row.rounding_error + self.columns.len() as f32 * SLACK;
         ((remaining / self.cell + max_error) as i16).saturating_add(1)
@@ -223,6 +229,7 @@ fn cell_width(values: &[f32], columns: &[ColumnRange]) -> f32 {
 
     let last_quantized = (deviations.len() as f64 * QUANTIZED_FRACTION) as usize;
     let max_deviation = deviations.get(last_quantized).copied().unwrap_or(0.0);
+    // The floor keeps the width positive if nearly all values equal their median.
     (max_deviation / MEDIAN_BYTE).max(1e-6)
 }
 

@@ -4,6 +4,9 @@
 //! them, regardless of the others. A component's share is its marginal contribution averaged over
 //! all orderings. Shares are non-negative, independent of component order, and sum to the token's
 //! surprisal.
+//!
+//! A *token* encodes one event as a few components, such as a flow's service and state. The network
+//! predicts *classes*: class `i` stands for the token `seen[i]`.
 
 use crate::block::Token;
 use crate::tokens::{TokenPart, values};

@@ -15,6 +15,7 @@ const LN2_LOW: f32 = -2.121_944_4e-4;
 #[inline(always)]
 pub fn exp(x: f32) -> f32 {
     let x = x.clamp(-87.0, 88.0);
+    // Write x = power · ln 2 + r with an integer power, so that e^x = 2^power · e^r.
     let shifted = x * std::f32::consts::LOG2_E + ROUND;
     let power = shifted - ROUND;
     let r = (x - power * LN2_HIGH) - power * LN2_LOW;
@@ -49,6 +50,7 @@ pub fn tanh(x: f32) -> f32 {
 pub fn ln(x: f32) -> f32 {
     const SQRT_HALF_BITS: i32 = 0x3f35_04f3;
 
+    // Write x = m · 2^power. Subtracting the bits of √½ picks the power that puts m near 1.
     let bits = x.to_bits() as i32;
     let power = (bits - SQRT_HALF_BITS) >> 23;
     let m = f64::from(f32::from_bits((bits - (power << 23)) as u32));

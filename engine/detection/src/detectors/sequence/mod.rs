@@ -7,6 +7,9 @@
 //! `lstm` is the network, `train` and `gradient` train it in process, `scorer` caches states,
 //! `attribution` maps surprisal to columns, and `math` has the elementary functions. Tokenization,
 //! calibration and per-session aggregation live elsewhere.
+//!
+//! A *token* is a small integer that summarizes one event. The *alphabet* is the number of possible
+//! tokens, which is 0 for an event class without sequences.
 
 pub mod attribution;
 pub mod gradient;
@@ -57,7 +60,9 @@ const MAX_EXPLAINED_HISTORY: usize = 10;
 /// Maps tokens to the network's classes. All tokens unseen in training share one class.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Vocabulary {
+    /// The tokens seen in training. A token's index here is its class.
     seen: Vec<Token>,
+    /// The class of each token of the alphabet.
     class: Vec<u16>,
 }
 
@@ -94,6 +99,7 @@ impl Vocabulary {
     /// Returns the inputs (start symbol first) and targets of a segment. If `rng` is given, each
     /// input is replaced by the unknown class with probability `share`.
     pub fn steps(&self, segment: &Segment, mut rng: Option<&mut Rng>, share: f64) -> Steps {
+        // The start symbol is numbered after the last class.
         let mut inputs = vec![self.classes()];
         let mut targets = Vec::with_capacity(segment.tokens.len());
         for (position, &token) in segment.tokens.iter().enumerate() {
@@ -129,6 +135,7 @@ struct StoredSequence {
 
 impl Sequence {
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
+        // Rows without tokens are of no use, so they count as too few.
         let rows = if block.schema.tokens == 0 { 0 } else { block.len() };
         Error::check_rows("sequence", MIN_ROWS, rows)?;
 
@@ -143,6 +150,7 @@ impl Sequence {
             .ok_or_else(|| invalid("tokens are not ascending".into()))?;
 
         let weights = train::train(&vocabulary, segments.clone(), options.seed);
+        // The mean is measured with the model itself, so it starts as a placeholder.
         let mut model = Self::from_parts(vocabulary, weights, 0.0);
         model.mean = model.mean_surprisal(&segments);
         Ok(model)

@@ -1,4 +1,7 @@
 //! A profile that adapts to its account, for rows that are scored one block at a time.
+//!
+//! A *token* is one action, such as a command. Its *evidence* is the natural logarithm of how much
+//! likelier other accounts are to produce it than this one.
 
 use super::columns::UserColumns;
 use super::profile::Profile;
@@ -32,6 +35,7 @@ impl<'a> AdaptiveProfile<'a> {
             return None;
         }
         let columns = UserColumns::from_schema(&block.schema);
+        // A block belongs to one account, which its first row names.
         let account = self.model.account(account_of(block, &columns, 0)?)?;
 
         let mut occurrences: BTreeMap<Token, f64> = BTreeMap::new();

@@ -38,6 +38,7 @@ impl UserColumns {
                 continue;
             }
             let kind = match column.name.as_str() {
+                // These identify the account and mark its habits, and are not compared themselves.
                 ACCOUNT | HABITS => continue,
                 HOUR => ColumnKind::Hour,
                 WEEKDAY => ColumnKind::Weekday,

@@ -29,6 +29,7 @@ fn point(profile: &Profile) -> [f32; BUCKETS] {
 /// Returns each account's group, numbered from 0 and deterministic for a given seed.
 pub fn assign(accounts: &[Profile], seed: u64) -> Vec<u16> {
     let points: Vec<_> = accounts.iter().map(point).collect();
+    // The usual rule of thumb for k-means: √(n / 2) clusters for n points.
     let groups = ((points.len() as f64 / 2.0).sqrt() as usize).clamp(1, MAX_GROUPS);
     let rows = Array2::from_shape_fn((points.len(), BUCKETS), |(row, column)| points[row][column]);
     let centroids = Centroids::fit(rows.view(), groups, seed);

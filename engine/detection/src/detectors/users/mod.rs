@@ -254,6 +254,7 @@ impl Users {
     ) -> Vec<ColumnEvidence> {
         let group = &self.params.groups[usize::from(account.group)];
         let mut evidence = Vec::with_capacity(columns.kinds.len());
+        // Bit `i` marks the value of compared column `i` as a habit.
         let habits = columns.habits.filter(|_| self.format != NO_HABITS_FORMAT);
         let habits = habits.map_or(0, |column| block.categories[(row, column)]);
 
@@ -264,6 +265,7 @@ impl Users {
                 ColumnKind::Weekday => self.params.span >= MIN_SPAN_FOR_WEEKDAYS,
                 ColumnKind::Nominal => true,
             };
+            // A category of 0 means that the value is missing.
             if value == 0 || !has_coverage {
                 continue;
             }
@@ -276,8 +278,9 @@ impl Users {
             let prior = own.distinct().max(1) as f64;
             let own_probability = smooth(own.count(value), own.total, peers_share, prior);
 
-            // Values established in the profile score the same with and without habit state, so
-            // thresholds remain valid after a cold start.
+            // A habit excuses only a value that the trained profile has barely seen. The others
+            // score the same with and without habits, so the thresholds remain valid on a node that
+            // has just started and knows no habits.
             let habit = habits.unbounded_shr(index as u32) & 1 == 1
                 && own.count(value) <= u64::from(HABIT_DAYS);
             evidence.push(ColumnEvidence {
@@ -301,6 +304,7 @@ fn smooth(hits: u64, total: u64, prior: f64, weight: f64) -> f64 {
 fn others_frequency(all: &ValueCounts, own: &ValueCounts, value: u64) -> f64 {
     let hits = all.count(value).saturating_sub(own.count(value)) as f64;
     let total = all.total.saturating_sub(own.total) as f64;
+    // Each known value gets a pseudo-count, and all unseen values share one more.
     (hits + PSEUDO_COUNT) / (total + PSEUDO_COUNT * (all.distinct() + 1) as f64)
 }
 
@@ -310,7 +314,7 @@ fn peer_frequency(group: &ValueCounts, own: &ValueCounts, value: u64, others: f6
     smooth(hits, group.total.saturating_sub(own.total), others, PEERS_PRIOR)
 }
 
-/// Returns the hash of the row's account name, if it has one.
+/// Returns the hash of the row's account name. A hash of 0 means that it has none.
 fn account_of(block: &Block, columns: &UserColumns, row: usize) -> Option<u64> {
     columns.account.map(|column| block.categories[(row, column)]).filter(|&id| id != 0)
 }
@@ -415,6 +419,7 @@ fn describe_count(count: u64) -> String {
 /// Describes a log-likelihood ratio in words.
 fn describe_ratio(evidence: f64) -> String {
     let times = value(evidence.abs().exp().round() as f32);
+    // A smaller ratio would be rounded to "1 times".
     if evidence.abs() < 1.5f64.ln() {
         "equally likely for this account and others".to_owned()
     } else if evidence > 0.0 {

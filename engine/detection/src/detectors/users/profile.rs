@@ -89,6 +89,7 @@ pub fn previous_token(block: &Block, row: usize) -> Option<u64> {
 
 impl Profile {
     pub fn from_rows(block: &Block, columns: &UserColumns, rows: &[usize]) -> Self {
+        // A category of 0 means that the value is missing.
         let kinds = columns.kinds.iter().map(|column| {
             let values = rows
                 .iter()
@@ -128,6 +129,7 @@ impl Profile {
 /// Returns the values that one observation counts toward. An hour includes its neighbours.
 fn with_neighbours(kind: ColumnKind, value: u64) -> Vec<u64> {
     match kind {
+        // Hours are numbered from 1 to 24. Modulo 24, a step of 23 leads to the previous hour.
         ColumnKind::Hour => [HOURS - 1, 0, 1].map(|step| (value - 1 + step) % HOURS + 1).to_vec(),
         ColumnKind::Weekday | ColumnKind::Nominal => vec![value],
     }

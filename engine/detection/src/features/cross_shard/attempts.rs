@@ -28,7 +28,8 @@ const MAX_PENDING: u32 = 100;
 /// The reporters that are told apart. Further ones share the last slot.
 const MAX_REPORTERS: usize = 8;
 
-/// The attempts by which a reporter may lag, so that a rare one is not ignored for good.
+/// The most attempts by which a reporter's count may trail the greatest. Only the greatest counts,
+/// so a reporter that fell far behind could otherwise never add an attempt.
 const MAX_LAG: u32 = 20;
 
 /// The latest records among which a duplicate is recognized.
@@ -40,6 +41,7 @@ const MAX_COPIES: u8 = 3;
 
 /// The reporter of one line per connection, such as `Invalid user`.
 const CONNECTION: u32 = 1;
+/// The reporter of rejected public keys. The IDs from here to the last PAM module are tentative.
 const KEY_OFFER: u32 = 2;
 const PAM_UNIX: u32 = 3;
 
@@ -67,6 +69,7 @@ impl Report {
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct Reporter {
+    /// The reporter's ID, or 0 in a free slot.
     id: u32,
     count: u32,
     /// Tentative failures that are not in `count` yet.
@@ -92,6 +95,7 @@ fn reporter(event: &Event, auth: &Authentication, port: Option<u16>) -> u32 {
     let record_type = event.extra(REPORT_FIELDS[1]).and_then(Value::as_str);
     let method = auth.method.as_deref();
     let module = (1..).zip(DIRECTORY_MODULES).find(|(_, name)| method == Some(name));
+    // Unlike sshd's lines, those of PAM have no client port.
     let is_pam = port.is_none() && !auth.invalid_user && auth.activity == AuthActivity::Logon;
 
     match (method, record_type, module) {
@@ -112,7 +116,8 @@ fn is_tentative(reporter: u32) -> bool {
 impl Attempts {
     pub(super) fn observe(&mut self, event: &Event, auth: &Authentication) -> Report {
         let mut report = Report::without_failures(auth);
-        // The report holds the change in the count, also across a reset.
+        // `failures` becomes the count after this record minus the count before it. A reset adds
+        // the final count first, so that it does not appear as a decrease.
         report.failures -= self.count();
         if event.time.since(self.latest).abs() > IDLE_SECONDS {
             self.confirm();
@@ -136,6 +141,7 @@ impl Attempts {
         let is_failure = auth.outcome == AuthOutcome::Failure;
         let is_certain = is_failure && self.add_failure(event, auth);
         report.failures += self.count();
+        // A tentative failure counts too if it arrives as earlier ones are confirmed.
         report.is_failure = is_certain || is_failure && report.failures > 0;
         report
     }
@@ -171,7 +177,9 @@ impl Attempts {
         let id = reporter(event, auth, port);
         let attempts = auth.attempts.max(1);
 
-        // No directory has root or an unknown account, and a summary follows its failures.
+        // A tentative reporter's failure is certain if no directory can accept the account instead,
+        // as for root or an unnamed account. So is a summary of several attempts, which is logged
+        // after they have failed.
         let is_local = id != KEY_OFFER && event.user.as_deref().is_none_or(|name| name == "root");
         let is_certain = !is_tentative(id) || is_local || attempts > 1;
         if self.is_duplicate(event, id, port, attempts) {
@@ -198,6 +206,7 @@ impl Attempts {
             _ => return false,
         };
 
+        // Without the time, all keys offered in one connection have the same fingerprint.
         let time = if id == KEY_OFFER { 0 } else { event.time.micros() as u64 };
         let parts = [connection, id.into(), attempts.into(), text_hash(event.user.as_deref())];
         let hash = parts.into_iter().fold(time, |hash, part| mix64(hash) ^ part);

@@ -1,5 +1,8 @@
 //! Measures the traffic that floods consist of, per vector, for each target address and its
 //! network, and sets the `flood.*` window fields.
+//!
+//! A *vector* is a kind of flood, such as SYN or UDP. `owner` is the checkpoint group of the
+//! event's entity, which is recorded with each changed entry.
 
 mod meter;
 #[cfg(test)]
@@ -165,6 +168,9 @@ impl<'a> Traffic<'a> {
 
     /// Returns whether a TCP client sent a SYN and did not complete the handshake.
     fn is_half_open(&self) -> bool {
+        // Zeek's states: S0 is an unanswered SYN, REJ a rejected one, RSTOS0 a SYN that its sender
+        // reset, S1 an open connection and RSTO one that the client reset. In a history, `S` is the
+        // SYN, `h` the SYN-ACK and `R` the client's reset.
         match (self.flow.state, self.flow.history.as_deref()) {
             (ConnState::S0, _) => !self.flow.is_one_sided(),
             // In a record of one direction, a reset may be the reply to a scanner.
@@ -175,6 +181,7 @@ impl<'a> Traffic<'a> {
             (ConnState::S1 | ConnState::RSTO, Some(history)) => {
                 history.starts_with("Sh") && history.bytes().all(|flag| b"ShR".contains(&flag))
             }
+            // Without a history, the sign is that the client sent nothing after its SYN.
             (ConnState::S1, None) => self.flow.orig_packets == Some(1) && self.replies > Some(0),
             _ => false,
         }
@@ -196,14 +203,18 @@ impl<'a> Traffic<'a> {
     /// flood can be recognized without a baseline.
     fn is_never_usual(&self, vector: Vector, network: &WatchedNetwork) -> bool {
         match vector {
-            // Sampling turns the first packet of a working connection into a lone SYN.
+            // Sampling turns the first packet of a working connection into a lone SYN, so sampled
+            // SYNs count only while they outnumber the network's other flows.
             Vector::Syn => {
                 let is_sampled = matches!(self.event.extra("sampling_rate"), Some(Value::Int(2..)));
                 !is_sampled || network.half_open_excess > 0
             }
-            // Collectors of logs and metrics never answer their internal senders.
+            // The log must show replies, or nothing proves that the datagrams went unanswered. The
+            // sender must be external, because collectors of logs and metrics never answer.
             Vector::Udp => self.replies.is_some() && !self.is_from_inside,
             Vector::Icmp => true,
+            // Either the log shows that nothing was requested, or the responses are known to be
+            // large and come from outside.
             Vector::Amplification => {
                 self.replies.is_some() || self.bytes.is_some() && !self.is_from_inside
             }
@@ -227,6 +238,7 @@ fn set_flood_fields(
     traffic: &Traffic<'_>,
     window: &mut WindowValues,
 ) {
+    // 8 bits per byte, and 100,000 bits per tenth of a megabit.
     let tenths_of_mbit = (flood.bytes * 8e-5).round();
 
     window.set(WindowField::FloodSurge, 1.0);

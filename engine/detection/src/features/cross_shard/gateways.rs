@@ -8,7 +8,8 @@ use crate::features::geo::{self, GeoPoint};
 use domain::Event;
 use domain::entropy::mix64;
 
-/// Arbitrary salt for the empty logon histories that mark the locations of gateways.
+/// Arbitrary salt for the keys of gateways. They have no table of their own: an empty entry in
+/// `logon_histories` marks a location as that of a gateway.
 const GATEWAY: u64 = 0x6761_7465;
 
 fn gateway_key(location: GeoPoint) -> u64 {
@@ -23,8 +24,9 @@ impl CrossShardState {
         }
     }
 
-    /// Learns the place of a successful logon, and discards the account's previous location if a
-    /// gateway explains the move. The two keys are those of the account's profile and habits.
+    /// Learns the place of a successful logon. If a gateway explains the move, it discards the
+    /// account's previous location, so that no travel speed is computed. The two keys are those of
+    /// the account's profile and habits, and `owner` is the event's checkpoint group.
     pub(super) fn explain_move(
         &mut self,
         event: &Event,

@@ -9,12 +9,14 @@ use domain::event::Flow;
 use domain::{Endpoint, Event, Host};
 use std::net::IpAddr;
 
-/// Arbitrary salt for the entries in which `failed` holds what a network has probed.
+/// Arbitrary salt for the keys of probing networks. They borrow entries of the destination table,
+/// whose `failed` sketch then holds the probed ports or hosts.
 const PROBES: u64 = 0x7072_6f62;
 
 impl CrossShardState {
-    /// Sets the scan fields to the counts of the source's network. The shard raises them to those
-    /// of the address itself.
+    /// Sets the scan fields to the counts of the source's network. The shard later replaces each
+    /// with the count of the single address, if that is higher. `owner` is the event's checkpoint
+    /// group.
     pub(super) fn update_ipv6_probes(
         &mut self,
         event: &Event,
@@ -37,7 +39,8 @@ impl CrossShardState {
 
         let host = dst.host.hash64();
         let ports = count_distinct(mix64(network ^ host), dst.port.unwrap_or(0).into());
-        // The clients of an undeclared office network also fail to reach many servers.
+        // Only internal targets count as a sweep. The source may be the site's own network, not
+        // configured as internal, whose clients also fail to reach many external servers.
         let hosts = if event.is_dst_internal() { count_distinct(network, host) } else { 0.0 };
 
         window.set(WindowField::SrcPortsOnHost10m, ports);

@@ -44,6 +44,7 @@ struct FirstUse {
 }
 
 impl FirstUse {
+    /// Returns the level of the first use while the value is still new, and `KNOWN` afterwards.
     fn level_at(self, minute: u32) -> u8 {
         if self.minute.abs_diff(minute) < NEW_MINUTES { self.level } else { KNOWN }
     }
@@ -65,12 +66,13 @@ impl KnownValues {
         self.hashes.iter().position(|known| *known == hash)
     }
 
-    /// Returns whether a value must be renewed on use. Renewing every value would put all active
-    /// lists into every checkpoint.
+    /// Returns whether a value is near eviction, in the older half of a full list, and so must be
+    /// renewed on use. Renewing every value would put all active lists into every checkpoint.
     fn is_aging(&self, position: usize) -> bool {
         self.hashes.len() == MAX_VALUES && position < MAX_VALUES / 2
     }
 
+    /// Moves a value to the end, as the most recently used.
     fn renew(&mut self, position: usize) {
         self.hashes[position..].rotate_left(1);
         self.first_uses[position..].rotate_left(1);
@@ -97,7 +99,8 @@ impl KnownValues {
         self.insertions += 1;
     }
 
-    /// Forgets the oldest value of the largest attribute, so that no attribute displaces another.
+    /// Forgets the oldest value of the attribute with the most values, so that no attribute
+    /// displaces another.
     fn evict(&mut self) {
         let mut counts = [0_u16; Attribute::COUNT];
         for value in &self.first_uses {
@@ -114,6 +117,8 @@ impl KnownValues {
 
     /// Returns whether enough is known by `minute` for an unknown value to be news.
     fn has_history(&self, attribute: Attribute, minute: u32) -> bool {
+        // An occasional attribute, such as a driver, may have no earlier value at all, so the
+        // history of any attribute counts.
         let since = if attribute.is_occasional() {
             self.since.iter().flatten().copied().min()
         } else {
@@ -215,7 +220,8 @@ impl CrossShardState {
             if attribute == Attribute::Network {
                 entity.arrive(short_hash, minute);
             }
-            // A cloud account's owner can work at the same time, but does so from another network.
+            // A cloud account's rightful user may be working at the same time, so only events from
+            // the visit's network count for it.
             let is_visitor =
                 |visit: &&mut Visit| !owner.is_account || network == Some(visit.network);
             if let Some(visit) = entity.visit_at(minute).filter(is_visitor) {

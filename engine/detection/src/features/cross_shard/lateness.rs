@@ -22,14 +22,16 @@ pub(in crate::features) const HOST_FIELDS: [&str; 4] =
 pub(super) struct Watermark {
     /// The latest event start time.
     newest: Option<Timestamp>,
+    /// The number of late events in a row.
     late_run: u32,
     /// The previous event was far ahead and did not move the mark.
     jumped: bool,
 }
 
 impl Watermark {
-    /// Logs order connections by start time or, like Zeek, by end time. In both orders, a
-    /// connection never ends before an earlier record's start, whatever its duration.
+    /// Returns whether `event` ended well before the latest start seen, and updates the mark. Logs
+    /// order connections by start time or, like Zeek, by end time. In both orders, a connection
+    /// never ends before an earlier record's start, so a long one is not taken for late.
     fn is_late(&mut self, event: &Event) -> bool {
         let newest = *self.newest.get_or_insert(event.time);
         // One line with a wrong date does not move the mark; a second one in a row confirms it.
@@ -55,6 +57,7 @@ fn sending_host(event: &Event) -> u64 {
     let field = event.extra.iter().find(|(name, _)| HOST_FIELDS.contains(&name.as_str()));
     match (field.and_then(|(_, value)| value.as_str()), &event.dst) {
         (Some(name), _) => hash_bytes(name.as_bytes()),
+        // In a host's own log, the destination is the logging host.
         (None, Some(own)) if event.is_from_host_log() || event.src.is_none() => own.host.hash64(),
         _ => hash_bytes(event.origin.service.as_bytes()),
     }
@@ -70,6 +73,7 @@ struct SourceLateness {
 pub(super) struct LatenessTracker {
     pub marks: StateTable<Watermark>,
     sources: BTreeMap<SourceId, SourceLateness>,
+    /// The number of salts issued. A source that is reset gets a new one, and so new watermarks.
     salts: u64,
 }
 

@@ -41,6 +41,7 @@ struct Day {
     failures: [(u16, u16); COUNTED_MEMBERS],
     /// The failures that name no member, as those of Postfix and of network sensors.
     unnamed: u16,
+    /// The first logons that followed at least `MIN_EARLY_FAILURES` other members' failures.
     early_logons: u8,
 }
 
@@ -50,6 +51,7 @@ impl Day {
         self.failures.iter_mut().find(|(id, _)| *id == member as u16).map(|(_, count)| count)
     }
 
+    /// Changes a member's failures by `attempts`, which is negative if some are taken back.
     fn add_failures(&mut self, member: Option<u64>, attempts: i64) {
         if self.failures_of(member).is_none()
             && attempts > 0
@@ -129,7 +131,8 @@ impl LogonHistory {
         {
             self.days.now.failed.add(member);
             if self.has_succeeded(member) {
-                // A device stays known while it retries an old password.
+                // Carry the success over into today, so that a device stays known while it retries
+                // an old password.
                 self.days.now.succeeded.add(member);
                 self.days.now.recovered.add(member);
             }
@@ -202,6 +205,7 @@ impl LogonHistory {
             let unexplained = (summary.unrecovered - self.succeeded()).max(0.0);
             summary.first_logon =
                 Some(FirstLogon { unnamed_failures: unnamed as f32, unexplained });
+            // If this member failed before, it is one of the unexplained itself.
             let others = unexplained - summary.own_failures.min(1.0);
             let early = &mut self.days.now.early_logons;
             *early = early.saturating_add((others >= MIN_EARLY_FAILURES).into());
@@ -210,7 +214,8 @@ impl LogonHistory {
         if member.is_some() {
             summary.typos += self.take_typos(member);
         }
-        // A known member's logon says nothing about a long series of unnamed failures.
+        // A logon also clears the unnamed failures, except that a known member's logon does not
+        // explain a long series of them.
         if unnamed <= MAX_TYPOS || member.is_none() || summary.first_logon.is_some() {
             summary.typos += self.take_typos(None);
         }

@@ -1,4 +1,8 @@
 //! Updates the windows of a logon's source, account and destination.
+//!
+//! A *history* holds the logons of the last day. `owner` is the checkpoint group of the event's
+//! entity, which is recorded with each changed entry. An entry has several *timelines*, so that a
+//! backfill or a wrong clock gets windows of its own.
 
 use super::attempts::{Report, text_hash};
 use super::logon_history::{LogonHistory, Summary};
@@ -83,13 +87,15 @@ impl CrossShardState {
         let client =
             event.src.as_ref().map(|src| src.host.hash64()).or_else(|| account_hash(event));
         let server = event.dst.as_ref().map_or(0, |dst| dst.host.hash64());
-        // Postfix has Dovecot or saslauthd check its passwords.
+        // Postfix has Dovecot or saslauthd check its passwords, so both log the same attempt and
+        // must share one counter.
         let service = match auth.service.as_deref() {
             Some("postfix" | "smtp") => Some("dovecot"),
             service => service,
         };
 
         let key = mix64(mix64(client.unwrap_or(0)) ^ server) ^ text_hash(service);
+        // Only a failure creates an entry.
         if auth.outcome != AuthOutcome::Failure && !self.attempts.contains(key) {
             return Report::without_failures(auth);
         }
@@ -166,6 +172,7 @@ impl CrossShardState {
         let history = LogonHistory::TIMELINES
             .touch(&mut self.logon_histories, network, owner, event)
             .observe(event.time, account_hash(event), report);
+        // The fields describe the state before this logon, so its typos are taken back afterwards.
         let failures = state.failures.total();
         set_recent_fields(state, &history, window);
         set_daily_fields(&history, window);
@@ -202,6 +209,7 @@ impl CrossShardState {
             ACCOUNTS.touch(&mut self.accounts, account, owner, event).take_back(typos);
         }
 
+        // Logons help to infer the role of an internal source. Only internal hosts have profiles.
         if event.is_src_internal() || self.host_profiles.contains(from) {
             let to = event.dst.as_ref().map(|dst| dst.host.hash64());
             // Without a network sensor, hosts are discovered through logons.
@@ -231,7 +239,8 @@ impl CrossShardState {
             window.set(WindowField::AuthRecoveredRatioDst1d, history.recovered_ratio);
         }
 
-        // Invented names must not displace the histories of real accounts.
+        // Only a failure of a valid name creates a history, so that invented names cannot displace
+        // those of real accounts.
         let key = mix64(account ^ ACCOUNT);
         if report.is_failure && !auth.invalid_user || timelines.get(table, key, event).is_some() {
             let history = timelines.touch(table, key, owner, event);

@@ -17,6 +17,7 @@ const DEDUP_SECONDS: f64 = 1.0;
 /// Number of reporters tracked within that interval. Further ones share the last slot.
 const MAX_REPORTERS: usize = 6;
 
+/// A source's failed logons per ten minutes and per hour, and the accounts that it tried.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub(in crate::features) struct LogonSource {
     pub(super) failures: RotatingWindow<u32>,
@@ -75,6 +76,7 @@ impl LogonSource {
             *reports = FailureReports::default();
         }
 
+        // A negative change takes back failures, and is not deduplicated.
         if let Ok(attempts) = u32::try_from(change) {
             change = reports.new_attempts(reporter, attempts).into();
         }

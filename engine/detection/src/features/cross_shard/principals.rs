@@ -59,7 +59,8 @@ fn record_use(values: &mut Vec<UsedValue>, limit: usize, used: UsedValue) -> boo
         values.reserve_exact(1);
         values.push(value);
     } else if let Some(oldest) = values.iter_mut().min_by_key(|known| known.last) {
-        // An inventory tool cycles through more values than fit, and this may be a forgotten one.
+        // An inventory tool cycles through more values than fit. If even the oldest is recent, this
+        // value may just have been evicted, so it does not count as new.
         if oldest.last.abs_diff(used.last) < RECENT_MINUTES {
             value.new_at = i32::MIN;
         }
@@ -80,6 +81,7 @@ pub(super) struct PrincipalProfile {
 }
 
 impl PrincipalProfile {
+    /// Records the values of a call, hashed in the order of `KINDS`, and sets whether each is new.
     fn observe(&mut self, time: Timestamp, hashes: [Option<u64>; 4], window: &mut WindowValues) {
         self.first_call = if self.calls == 0 { time } else { self.first_call.min(time) };
         self.calls = self.calls.saturating_add(1);
@@ -156,12 +158,15 @@ fn text_hash(text: &str) -> u64 {
     hash_bytes(text.as_bytes())
 }
 
-/// Returns a hash of the source's network, which is wide enough to outlast a dynamic address.
+/// Returns a hash of the source's /16 or, in IPv6, /32, which is wide enough to outlast a dynamic
+/// address.
 fn network_hash(event: &Event) -> Option<u64> {
     match event.src.as_ref()?.host {
         Host::Ip(IpAddr::V4(address)) => Some(mix64(u64::from(address.to_bits() >> 16))),
+        // Bit 32 keeps these prefixes apart from those of IPv4.
         Host::Ip(IpAddr::V6(address)) => Some(mix64((address.to_bits() >> 96) as u64 | 1 << 32)),
-        // The platform's own services call on behalf of principals.
+        // A name stands for one of the platform's own services, which calls on a principal's behalf
+        // and has no network.
         Host::Name(_) => None,
     }
 }

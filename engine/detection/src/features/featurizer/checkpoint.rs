@@ -1,4 +1,7 @@
 //! Checkpointing and restoring a shard's state.
+//!
+//! A *hot* entity has full windows, which include its *compact* state. The compact table keeps a
+//! copy of that, which survives the entity's eviction from the hot table.
 
 use super::Featurizer;
 use crate::features::source_state::SourceState;

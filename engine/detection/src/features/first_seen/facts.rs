@@ -1,4 +1,7 @@
 //! Carries first-seen facts in the context of examples, and collects them for an incident.
+//!
+//! A *fact* describes a new value, such as `service updater`. A *visit* is the activity of a host
+//! or account after it was reached from a network that is new to the site.
 
 use super::{Owner, observations};
 use crate::features::table::{StateTable, Table as _};
@@ -33,7 +36,8 @@ struct Fact {
     text: Text,
 }
 
-/// Returns the values of an event that its window marks as new.
+/// Returns the values of an event that its window marks as new. A field is 0 for a known value, 1
+/// for one that is new to its host or account, and 2 for one that is new to the site.
 fn new_values(event: &Event, window: &WindowValues) -> Vec<Fact> {
     observations(event, event.process().as_ref())
         .into_iter()
@@ -48,8 +52,8 @@ fn new_values(event: &Event, window: &WindowValues) -> Vec<Fact> {
         .collect()
 }
 
-/// Remembers what was new in the visits from new networks. Their first steps usually match no rule,
-/// and so are shown with a later one.
+/// Remembers what was new in each visit. A visit's first events usually match no rule, so their
+/// facts are shown with a later event that does.
 pub(crate) struct VisitFacts(StateTable<Vec<Fact>>);
 
 impl Default for VisitFacts {
@@ -98,6 +102,7 @@ impl VisitFacts {
         (1..).zip(facts).map(field).collect()
     }
 
+    /// Returns the facts of the event's visit, or `None` if the event adds nothing new to a visit.
     #[inline]
     fn visit(
         &mut self,

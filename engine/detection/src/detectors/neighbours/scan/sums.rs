@@ -3,6 +3,9 @@
 //! The compiler targets only baseline instructions and does not emit the instruction that sums
 //! eight absolute byte differences. The hot loop therefore has an AVX2 version, selected when a
 //! sample is loaded. The sums are integers, so both versions agree exactly.
+//!
+//! A quantized value is one byte, so a 64-bit *word* holds a *chunk* of eight columns. Points come
+//! in *groups* of 32, in which each point is a *lane*. SAD is the sum of absolute differences.
 
 use super::{CHUNK_WIDTH, LANES};
 
@@ -27,8 +30,9 @@ pub(super) struct GroupSums {
 /// minus each point's rounding error. 128 columns that differ by 255 still fit in an `i16`.
 pub(super) type SadKernel = fn(&[GroupChunk], &[u64], &[Sums], &mut [GroupSums]);
 
-/// Returns the register and word index of a lane. Four registers of words are packed into one
-/// register of sums, starting with the first word of each.
+/// Returns the register and word in which a lane's point is stored. The AVX2 kernel packs four
+/// registers into 16 sums: word 0 of each register, then word 1 of each, and so on. Storing the
+/// points in that order makes the sums come out in lane order.
 pub(super) fn lane_position(lane: usize) -> (usize, usize) {
     (lane / 16 * 4 + lane % 4, lane % 16 / 4)
 }
@@ -103,6 +107,7 @@ mod avx2 {
     }
 }
 
+/// The portable kernel. `rounding_error` and `out` have one entry per group.
 fn sum_abs_diffs(
     points: &[GroupChunk],
     row: &[u64],

@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 /// Seconds over which a rate is averaged.
 const SLOT_SECS: i64 = 10;
 
-/// Slots before the current one, for records that are exported late. As many again hold the rest
-/// of the flows that have begun.
+/// Slots before the current one, for records that are exported late. The same number of slots, from
+/// the current one on, hold the packets of long flows, which are spread over their duration.
 const PAST_SLOTS: usize = 8;
 
 /// A flood is at least this multiple of the usual peak.
@@ -22,7 +22,7 @@ const MIN_PEERS: f32 = 16.0;
 /// The number of peers that must not account for most of a flood, as a scanner or a backup does.
 const TOP_PEERS: usize = 4;
 
-/// A receiver that sends one packet for this many takes part in the exchange.
+/// A target that sends at least one packet for this many received is conversing, not flooded.
 const PACKETS_PER_REPLY: f32 = 10.0;
 
 /// Packets above the flood's rate from which a burst may be its start.
@@ -217,7 +217,7 @@ impl FloodMeter {
             slot.bytes += sample.bytes * share;
         }
 
-        // The flow's own slot is still filling up.
+        // The flow's own slot is still filling up, so the previous one is used if it has more.
         let before = self.slots[first_slot.saturating_sub(1)];
         let own = self.slots[first_slot];
         let slot = if before.packets > own.packets { before } else { own };
@@ -228,12 +228,14 @@ impl FloodMeter {
         let dispersed =
             hosts.map_or(sources.dispersed, |hosts| sources.dispersed.min(hosts.dispersed));
         let peers = hosts.map_or(sources.peers, |hosts| sources.peers.min(hosts.peers));
-        // A scanner's rate must not become the baseline.
+        // Only the dispersed part is learned, so that one fast scanner cannot raise the baseline.
         self.learn(time, rate * dispersed, context);
 
         let threshold = context.min_rate.max(self.usual * MIN_EXCESS);
         let is_burst = self.fill_bucket(time, packets, threshold);
         let had_flood = self.periods.previous.has_flood || self.periods.current.has_flood;
+        // Traffic is suspect if it can be judged at all, comes from many peers of which no few
+        // dominate, and is barely answered.
         let is_suspect = (context.has_baseline || context.is_never_usual || had_flood)
             && peers >= MIN_PEERS
             && dispersed >= 0.5
@@ -272,7 +274,10 @@ impl FloodMeter {
     fn learn(&mut self, time: Timestamp, rate: f32, context: &Context) {
         let RecentPeriods { number, previous, current } = &mut self.periods;
         let now = time.secs().div_euclid(PERIOD_SECS);
+        // Only two periods are pending, so two rounds suffice after any pause.
         for _ in 0..now.saturating_sub(*number).min(2) {
+            // Below `min_rate / MIN_EXCESS`, the baseline has no effect on the threshold, so its
+            // growth during a flood starts from there.
             let limit = self.usual.max(context.min_rate / MIN_EXCESS) * GROWTH_IN_FLOOD;
             let has_flood = previous.has_flood || current.has_flood;
             let peak = if has_flood { previous.peak.min(limit) } else { previous.peak };
@@ -282,6 +287,7 @@ impl FloodMeter {
         *number = now.max(*number);
 
         current.peak = current.peak.max(rate);
+        // The warm-up's peak becomes the first baseline, unless it was that of a flood.
         if previous.has_flood || current.has_flood {
             self.initial = 0.0;
         } else if context.has_baseline {
