@@ -24,6 +24,7 @@ pub fn base_url(url: &str) -> Result<String> {
 
 /// Returns settings that trust the certificates in `ca`, or else the system's.
 pub fn tls_options(ca: Option<&Path>) -> Result<TlsOptions> {
+    // The other two files would be a client certificate and its key.
     let tls =
         TlsOptions { is_exclusive: ca.is_some(), ..TlsOptions::from_files([ca, None, None])? };
     tls.check().map_err(Error::msg).context("--ca")?;

@@ -71,7 +71,8 @@ impl BackendArgs {
 }
 
 impl Backend {
-    /// Opens the findings. Fails if the local state does not exist.
+    /// Opens the findings, on the cluster node named `node` or else on the first that responds.
+    /// Fails if the local state does not exist.
     pub async fn findings(&self, node: Option<&str>) -> Result<FindingSource> {
         let path = match self {
             Self::Cluster(config) => return Ok(FindingSource::connect(config, node).await?),

@@ -35,7 +35,9 @@ impl BackendArgs {
     }
 }
 
-/// Calls `edit` with a state directory that contains the documents under `prefixes`.
+/// Calls `edit` with a state directory that contains the documents under `prefixes`. A document is
+/// a file that a cluster replicates, named by its path in that directory. `edit` receives `None`
+/// for the default local state.
 pub fn with_documents<T>(
     backend: &Backend,
     prefixes: &[&str],
@@ -79,6 +81,8 @@ impl Checkout {
         Ok(Self { dir, original })
     }
 
+    /// Uploads new and changed documents, and removes deleted ones. Each request names the version
+    /// at checkout, so that it cannot overwrite someone else's change.
     async fn upload_changes(
         self,
         cluster: &ClusterClient,

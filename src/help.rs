@@ -48,6 +48,7 @@ const GROUPS: [(&str, &[&str]); 8] = [
 
 /// Returns a clap help template that lists the subcommands of `cli` by group.
 pub fn template(cli: &clap::Command) -> String {
+    // Formatting a style with `{}` turns it on, and with `{:#}` turns it off.
     let header = cli.get_styles().get_header();
     let literal = cli.get_styles().get_literal();
 

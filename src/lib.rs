@@ -45,6 +45,7 @@ mod exit {
     /// The result of `simulate` is inconclusive.
     #[cfg(feature = "simulate")]
     pub const INCONCLUSIVE: u8 = 2;
+    /// `simulate` could not run. clap's code for usage errors, 2, means "inconclusive" there.
     pub const SIMULATE_USAGE: u8 = 3;
     /// Verification failed: `explain --verify` could not reproduce the stored scores, or `audit
     /// verify` found a broken hash chain.

@@ -71,6 +71,7 @@ fn expand(walked: WalkResult) -> ExpandedInputs {
     (walked.inputs.into_iter().map(|input| (input.location, input.size)).collect(), problems)
 }
 
+/// Says why `paths` contain no log, for an error message.
 fn explain_no_input(paths: &[PathBuf]) -> String {
     let walked = walk(paths);
     let mut reasons = Vec::new();
@@ -156,6 +157,7 @@ pub fn read_bundle(path: &Path) -> Result<Bundle> {
     let bytes = std::fs::read(path).with_context(|| path.display().to_string())?;
     let decode = || -> Result<Bundle> {
         let bundle = Bundle::decode(&bytes)?;
+        // Only a check: the baselines of hosts and accounts must be readable too.
         entities::Snapshot::from_bundle(&bundle)?;
         Ok(bundle)
     };

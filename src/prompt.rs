@@ -118,8 +118,8 @@ pub const fn yes_no(healthy: bool) -> &'static str {
     if healthy { "yes" } else { "NO" }
 }
 
-/// Writes `text` to standard output in one call. `main` treats the resulting broken pipe error as
-/// success.
+/// Writes `text` to standard output in one call, with control characters escaped. A closed pipe is
+/// returned as an error, which ends the command with exit code 0.
 pub fn print(text: &str) -> Result<()> {
     Ok(platform::process::stdout().write_all(formatting::escape_controls(text).as_bytes())?)
 }
@@ -130,6 +130,8 @@ pub fn print_styled(text: &str) -> Result<()> {
         return print(text);
     }
 
+    // The text may quote logs, so only color sequences such as `ESC[1;31m` may reach the terminal.
+    // Any other escape character is printed as text.
     let mut parts = text.split('\x1b');
     let mut safe = formatting::escape_controls(parts.next().unwrap_or_default()).into_owned();
     for part in parts {
@@ -142,6 +144,7 @@ pub fn print_styled(text: &str) -> Result<()> {
     Ok(platform::process::stdout().write_all(safe.as_bytes())?)
 }
 
+/// Prints a command's result in the requested format: `value` as JSON, or `text` and a newline.
 pub fn emit(output: Output, value: &Value, text: impl FnOnce() -> String) -> Result<()> {
     match output {
         Output::Json => print_json(value),

@@ -127,6 +127,7 @@ fn event_loop(terminal: &mut DefaultTerminal, source: &mut SnapshotSource) -> Re
         if !event::poll(POLL_INTERVAL)? {
             continue;
         }
+        // Any terminal event, including a resize, forces a redraw.
         last_draw = None;
         let Event::Key(key) = event::read()? else { continue };
         if key.kind == KeyEventKind::Release {

@@ -140,7 +140,8 @@ async fn invite(args: &InviteArgs) -> Result<()> {
     })
 }
 
-/// Returns the default API URL of a node on this machine.
+/// Returns the default API URL of the node on this machine that listens for peers at the address
+/// `node`, or an empty string if there is none.
 pub fn local_api_url(node: &str) -> String {
     let address = ApiConfig::default().address(node).ok().flatten();
     address.map_or_else(String::new, |address| format!("http://{address}"))

@@ -103,6 +103,7 @@ pub fn columns(actor: &ActorView) -> String {
         let _ = write!(line, " {depth:>8} {per_second:>9.1} {handling_ms:>9.2}");
     }
     if let Some(last) = actor.failures.first() {
+        // Without a mailbox, blanks fill its three columns, so that the failures line up.
         let gap = if actor.mailbox.is_some() { "" } else { "                             " };
         let _ = write!(line, "{gap}  {} s ago: {}", last.ms_ago / 1_000, last.reason);
     }
@@ -159,6 +160,7 @@ fn top(nodes: &[NodeActors], metric: TopMetric) -> String {
     text
 }
 
+/// Converts an actor to JSON. Its state arrives as JSON text, and is embedded as a value.
 fn actor_json(actor: &ActorView) -> Value {
     let mut value = json!(actor);
     let state = actor.state.as_ref().and_then(|state| serde_json::from_str(state).ok());

@@ -51,9 +51,11 @@ pub async fn run(ArchiveCommand::Export(args): &ArchiveCommand) -> Result<ExitCo
     let bar = progress_bar(Some(segments.len() as u64), "{bar} {pos}/{len}");
     let mut files = 0;
     for (id, holders) in bar.wrap_iter(segments.iter()) {
+        // The ID becomes a file name, so it must not lead out of the directory.
         ensure!(!id.contains(['/', '.']), "a node listed the invalid segment {id:?}");
         match cluster.segment(id, holders).await {
             Ok(content) => {
+                // The content is not encrypted, so the file is readable only by its owner.
                 host::files::write(&args.to.join(format!("{id}.parquet")), &content, true)?;
                 files += 1;
             }

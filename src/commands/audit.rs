@@ -1,4 +1,8 @@
 //! `watchfire audit`: shows and verifies a cluster's audit log.
+//!
+//! Entries are numbered from 1, and the hash of each covers the hash of the one before it.
+//! Verifying a run of entries therefore starts from the number and hash of the entry that precedes
+//! the run.
 
 use crate::exit;
 use crate::prompt::{ClusterArgs, emit, print_json};
@@ -61,6 +65,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     }
 }
 
+/// Converts entries to the form in which nodes write them to `audit.jsonl`.
 fn to_lines(entries: &[admin::NumberedAuditEntry]) -> Vec<AuditLine> {
     entries.iter().map(|(number, entry, hash)| AuditLine::new(*number, entry, hash)).collect()
 }
@@ -74,12 +79,18 @@ async fn list(args: &Arguments) -> Result<()> {
     let line = |(number, entry, _): &admin::NumberedAuditEntry| {
         format!("{number:>6}  {}  {}\n", formatting::time(entry.at), admin::changes::line(entry))
     };
+    // A request is logged before it runs, and again if it fails. The text shows only the later
+    // entry of such a pair, while the JSON above has both.
     let requests = admin::changes::outcomes(entries, |(_, entry, _)| entry);
     let text: String = requests.iter().map(line).collect();
     crate::prompt::print(if text.is_empty() { "no audit entries\n" } else { &text })
 }
 
+/// Verifies the entries that the cluster retains and, with `--file`, those in a node's file.
 async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
+    // Requesting the entries after number 0 returns all that the control log retains. Older ones
+    // may be gone, so the chain starts at the last entry before these, which has the number `first`
+    // and the hash `before`.
     let (before, entries) = args.common.open()?.audit(0).await?;
     let lines = to_lines(&entries);
     let first = lines.first().map_or(0, |line| line.number - 1);
@@ -89,6 +100,7 @@ async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
 
     let mut checked = lines.len();
     if let Some(path) = &args.file {
+        // While this guard lives, `read` decrypts the file with the node's master key.
         let _vault =
             args.key_file.as_deref().map(|key| super::vault::mount(key, path)).transpose()?;
         let file_lines = read(path).with_context(|| path.display().to_string())?;
@@ -109,10 +121,13 @@ async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
 /// Returns the breaks in a node's audit file, and its differences from the cluster's entries.
 fn verify_file(path: &Path, lines: &[AuditLine], cluster_lines: &[AuditLine]) -> Vec<String> {
     let name = path.display();
+    // The file should hold the whole log, whose chain starts from number 0 and a hash of zeros.
     let broken = verify_chain(lines, (0, [0; 32]));
     let mut problems: Vec<String> =
         broken.iter().map(|problem| format!("{name}: {problem}")).collect();
 
+    // A file that was rewritten with recomputed hashes is still a valid chain, so its entries are
+    // also compared with those that the cluster retains.
     let committed: BTreeMap<u64, &AuditLine> =
         cluster_lines.iter().map(|line| (line.number, line)).collect();
     for line in lines {

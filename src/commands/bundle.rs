@@ -184,6 +184,7 @@ async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
     }
 }
 
+/// Returns the advice to append when a step is refused for a bundle in `stage`.
 fn hint(stage: &RolloutStage) -> &'static str {
     match stage {
         RolloutStage::Registered => "\nnext: `watchfire bundle shadow VERSION`",
@@ -275,6 +276,8 @@ fn print(rollouts: &Rollouts) {
             println!("  ready        node {node}: {}", visible(&describe_evidence(evidence)));
         }
         for (name, status) in &rollouts.nodes {
+            // A node describes its copy of a bundle as text, which is `refused: REASON` if it has
+            // rejected the bundle.
             let held = status.as_ref().ok().and_then(|status| status.local_state.get(version));
             if let Some(reason) = held.and_then(|held| held.strip_prefix("refused: ")) {
                 println!("  refused      {name}: {reason}");

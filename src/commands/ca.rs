@@ -199,6 +199,7 @@ fn identity(
     Ok((identity, key))
 }
 
+/// Certifies `subject` with the CA's private `key`, and writes `NAME.pem` and `NAME.key` to `dir`.
 fn sign(dir: &Path, name: &str, subject: &Identity, key: &str, validity: Duration) -> Result<()> {
     let issued = authority::issue(key, subject, now(), validity)?;
     let path = |extension| dir.join(format!("{name}.{extension}"));

@@ -130,6 +130,8 @@ pub async fn run(command: &ClusterCommand) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
+/// Prints each member's health. A healthy member is serving, which means that it applies the
+/// control log, and durable, which means that it is in contact with a quorum.
 async fn status(common: &ClusterArgs) -> Result<ExitCode> {
     let cluster = common.open()?;
     let (statuses, health, uncopied) =
@@ -197,6 +199,8 @@ pub fn print(statuses: &NodeResults<NodeStatus>) {
         );
     }
 
+    // Nodes that have applied the same entries must have the same state digest. If there are more
+    // distinct pairs of index and digest than indexes, two of them disagree.
     let digests = statuses
         .values()
         .flatten()
@@ -244,6 +248,7 @@ fn print_health<'a>(
         let remaining = view.and_then(|view| view.certificate_secs);
         let remaining =
             remaining.map_or_else(|| "-".into(), |remaining| format!("{} days", days(remaining)));
+        // Further warnings go on their own lines, indented past the first two columns.
         let warnings = view.map_or("-".into(), |view| match &view.warnings[..] {
             [] => "none".into(),
             some => some.join(&format!("\n{:26}", "")),

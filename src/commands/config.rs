@@ -107,6 +107,7 @@ fn print_config(ConfigFileArgs { file, printed }: &ConfigFileArgs) -> Result<()>
         return print_json(&serde_json::to_value(&config)?);
     }
 
+    // Loading resolved `data` against the file's directory, so it is made relative again.
     let dir = file.parent().unwrap_or(Path::new("."));
     let template = NodeConfigTemplate {
         advertise: config.advertise,

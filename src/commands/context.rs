@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// The interval at which a follower checks whether a table has changed.
+/// The interval at which `detect --follow` checks whether a table has changed.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 const AFTER_HELP: &str = "\
@@ -83,6 +83,8 @@ impl ContextArgs {
     /// Loads the given tables and those in `state`. With `follow`, reloads them when they change.
     pub fn load(&self, state: Option<PathBuf>, follow: bool) -> Result<SharedTables> {
         let sources = TableSources { files: self.context.clone(), states: Vec::from_iter(state) };
+        // Stamps change when the files do. They are taken before loading, so that a change during
+        // the load causes a reload.
         let mut loaded = sources.stamps();
         let tables = SharedTables::new(sources.load()?);
         if !follow {
@@ -162,8 +164,10 @@ fn list(place: &TableStoreArgs) -> Result<()> {
     })
 }
 
+/// Prints the fields that an event would get with `subject` as its source host or as its user.
 fn lookup(subject: &str, place: &TableStoreArgs) -> Result<()> {
     let tables = fetch_tables(&place.store)?.current();
+    // The host is not taken to be local, so `web.example.com` does not match a row for `web`.
     let host = tables.host(&Host::parse(subject), false);
     let account = tables.account(subject);
     let fields = named(&host, Party::Source).chain(named(&account, Party::User));

@@ -164,6 +164,7 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let (mut request, only_shipped) = prepare(&arguments)?;
     let timeline = arguments.timeline.as_deref().map(|path| add_timeline(path, &mut request));
     let timeline = timeline.transpose()?;
+    // Only the HTML report shows the outlines, so they are collected only for it.
     let outlines = Arc::new(Outlines::default());
     if arguments.report.is_some() {
         request.observers.push(outlines.clone());
@@ -188,6 +189,7 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     if let Some(confirmation) = written? {
         eprintln!("watchfire: {confirmation}");
     }
+    // A signal is the normal end of `--follow`, but cancels any other run.
     if let Some(address) = arguments.serve.filter(|_| follow || !interrupted) {
         serve(&paths::state_file(arguments.state.clone()), address)?;
     }
@@ -243,6 +245,7 @@ fn prepare(arguments: &Arguments) -> Result<(RunRequest, bool)> {
     Ok((request, only_shipped))
 }
 
+/// Creates the file for `--timeline`, and registers it as an observer of the run.
 fn add_timeline(path: &Path, request: &mut RunRequest) -> Result<Arc<TimelineFile>> {
     if path.as_os_str() == "-" {
         bail!("--timeline needs the name of a file, such as timeline.csv");
@@ -380,6 +383,7 @@ fn finish(
     print_summary(arguments, &mut report, verbose, only_shipped)?;
     written?;
 
+    // Fails if example events could not be read back from their temporary file.
     report.examples.check()?;
     Ok(exit_code(arguments, &report, interrupted))
 }

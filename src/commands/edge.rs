@@ -26,7 +26,8 @@ Examples:
   watchfire edge run                                                       for later starts
   watchfire edge list";
 
-/// The name must fit into those of its key and its flag.
+/// An edge node's name becomes part of the names of its API key and its status flag, whose lengths
+/// are limited.
 const MAX_NAME_BYTES: usize = 40;
 
 #[derive(Subcommand)]
@@ -78,6 +79,7 @@ pub fn run(command: &EdgeCommand) -> Result<ExitCode> {
 }
 
 fn check_name(name: &str) -> Result<()> {
+    // Applies the rules for a node's name. The cluster and the region are placeholders.
     if Identity::node("edge", "edge", name).is_err() || name.len() > MAX_NAME_BYTES {
         bail!(
             "an edge node's name has up to {MAX_NAME_BYTES} lowercase letters, digits and hyphens"
@@ -86,6 +88,7 @@ fn check_name(name: &str) -> Result<()> {
     Ok(())
 }
 
+/// Lists the edge nodes from their API keys and the cluster flags that hold their last reports.
 async fn edge_nodes(cluster: &ClusterClient) -> Result<Vec<EdgeStatus>> {
     let access = cluster.access().await?;
     let (_, flags) = cluster.flags(true).await?;
@@ -102,6 +105,7 @@ async fn invite(args: &InviteArgs) -> Result<()> {
         bail!("edge node {name} already exists; to replace it, run `watchfire edge remove {name}`");
     }
 
+    // An invitation is a short-lived API key named `NAME (invited)`, valid in all regions.
     let key = format!("{name}{}", EdgeToken::KEY_SUFFIX);
     let secs = api::limits::LINK_TTL_SECS;
     let issued = cluster.create_token(TokenKind::Key, &key, Role::Edge, secs, &[]).await?;
@@ -148,6 +152,7 @@ fn describe(edges: &[EdgeStatus]) -> String {
 async fn remove(name: &str, common: &ClusterArgs) -> Result<()> {
     let cluster = common.open()?;
     let access = cluster.access().await?;
+    // Matches both the edge node's own key and an unused invitation.
     let keys = access.tokens().iter().filter(|(_, key)| {
         key.role == Role::Edge && key.name.trim_end_matches(EdgeToken::KEY_SUFFIX) == name
     });

@@ -283,6 +283,8 @@ async fn warn_unknown_rules(findings: &FindingSource, exception: &Exception) -> 
         let mut known =
             shipped.rules().any(|builtin| matches_name(builtin.id) || matches_name(builtin.title));
         if !known {
+            // An exception without conditions matches everything, so its preview lists the recent
+            // findings.
             let anywhere =
                 Exception { until: Timestamp::from_micros(i64::MAX), ..Default::default() };
             let all = findings.preview_exception(&anywhere).await?.hidden;

@@ -71,6 +71,7 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
             json!({ "verdict": verdict, "models": explained.models })
         };
         let examples: Vec<_> = explained.iter().map(example).collect();
+        // In JSON, a finding is called a threat.
         print_json(&json!({
             "threat": view, "examples": examples, "incident": incident, "missing": missing,
             "matched_rules": rules_json(explained.iter().map(|verdict| &verdict.example)),

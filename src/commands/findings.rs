@@ -89,6 +89,7 @@ pub struct FindingStoreArgs {
 
 impl FindingStoreArgs {
     async fn open(&self, finding: Option<&str>) -> Result<(FindingSource, Backend)> {
+        // `--node` without `--cluster` implies the local cluster.
         let cluster = self.cluster.clone().or(self.node.as_ref().map(|_| LOCAL_CLUSTER.into()));
         let backend =
             BackendArgs { state: self.state.clone(), cluster }.try_select(finding).await?;
@@ -220,6 +221,8 @@ fn parse_severity_override(text: &str) -> Result<SeverityArg, String> {
 }
 
 impl SetArgs {
+    /// Converts the options to an update, in which `None` leaves a field unchanged and `Some(None)`
+    /// clears it.
     fn triage_update(&self) -> TriageUpdate {
         let status = self.status.map(Into::into);
         let classification = self.classification.map(|choice| match choice {
@@ -268,6 +271,8 @@ async fn list(args: &ListArgs) -> Result<()> {
     if !listing.records.is_empty() {
         text = format!("{}\n", output::HEADING);
     }
+    // A finding of class `Signature` consists of another product's alerts. Their names are in its
+    // filing, the terms by which it is searched, so filings are fetched only for these.
     let has_alerts =
         listing.records.iter().any(|record| record.class == domain::FindingClass::Signature);
     let filings = if has_alerts { findings.filings().await? } else { Default::default() };

@@ -194,6 +194,8 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     forecast_table(arguments, &request, input, &bar)
 }
 
+/// Forecasts each `SeriesWindow` of the table, which is one series up to one origin. The CSV output
+/// has all results, but the report and the terminal at most `MAX_SERIES`.
 fn forecast_table(
     arguments: &Arguments,
     request: &ForecastRequest,
@@ -280,6 +282,7 @@ fn run_backtest(
 ) -> Result<()> {
     bar.set_length(windows.len() as u64);
     bar.set_message("backtesting");
+    // The short season is a day, measured in steps.
     let day = request.grid.seasons().short;
     let origins = Origins { count: arguments.origins, every: day };
     // Evaluate at the end of each day and at the full horizon.
@@ -343,6 +346,7 @@ fn print_critical(out: &mut impl Write, scores: &WindowScores, grid: Grid) -> Re
     Ok(())
 }
 
+/// Prints one method's errors at the horizon with this `index`.
 fn print_measures(out: &mut impl Write, line: &MethodMetrics, index: usize) -> Result<()> {
     let Some(measures) = line.measures.get(index) else { return Ok(()) };
     let or_none = |value: Option<f64>| value.map_or("-".into(), |number| format!("{number:.3}"));

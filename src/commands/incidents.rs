@@ -110,6 +110,7 @@ pub struct CommonArgs {
 impl CommonArgs {
     pub async fn open(&self) -> Result<(FindingSource, Backend)> {
         let mut options = self.backend.clone();
+        // `--node` without `--cluster` implies the local cluster.
         options.cluster = options.cluster.or(self.node.as_ref().map(|_| LOCAL_CLUSTER.into()));
         let backend = options.try_select(None).await?;
         Ok((backend.findings(self.node.as_deref()).await?, backend))
@@ -213,6 +214,7 @@ pub async fn run(command: &IncidentsCommand) -> Result<()> {
             open_and_act(incident, Action::Annotate(tags)).await
         }
         IncidentsCommand::Severity { incident, severity } => {
+            // `detected` parses as `None`, which restores the detected severity.
             let chosen = Annotation::Severity(Severity::parse(severity));
             open_and_act(incident, Action::Annotate(chosen)).await
         }
@@ -239,6 +241,7 @@ async fn act(
     action: Action,
 ) -> Result<()> {
     let mut done = visible(&action.describe(args.id));
+    // After a split, the new incident is shown. It is found through one of the moved findings.
     let moved = match &action {
         Action::Split(findings) => findings.first().copied(),
         _ => None,
@@ -278,6 +281,7 @@ pub fn author(source: &FindingSource) -> Text {
 async fn set(args: &SetArgs) -> Result<()> {
     let (source, backend) = args.incident.common.open().await?;
     let incident = source.incident(args.incident.id).await?;
+    // `None` leaves the assignee unchanged, and `Some(None)` removes it.
     let assignee = match &args.assignee {
         Some(name) => {
             Some(Some(check_assignee(&source, name, &incident.assignees, print_warning).await?))
@@ -326,6 +330,7 @@ async fn split(args: &IncidentArgs, ids: &[String]) -> Result<()> {
 
 async fn comment(args: &CommentArgs) -> Result<()> {
     let (source, backend) = args.incident.common.open().await?;
+    // A local store has no operator or roles, so its user may erase any comment.
     let is_admin =
         source.operator().is_none_or(|(_, role)| role.allows(Permission::Write(Resource::People)));
     let action = match args.edit.or(args.erase) {
@@ -336,6 +341,7 @@ async fn comment(args: &CommentArgs) -> Result<()> {
 }
 
 async fn list(args: &ListArgs) -> Result<()> {
+    // An empty name selects the unassigned incidents.
     let assignee = args.assignee.clone().or(args.unassigned.then(String::new));
     let mut wanted = IncidentSelection::new(args.status.as_deref(), assignee)?;
     let search =
@@ -346,6 +352,7 @@ async fn list(args: &ListArgs) -> Result<()> {
 
     let list = source.incident_list(None).await?;
     let is_json = args.common.output == Output::Json;
+    // An incident is folded as noise if its findings resemble false positives.
     let hides_noise = !is_json && !args.folded && args.search.is_none() && args.status.is_none();
     let all = list.incidents.iter().filter(|incident| wanted.matches(incident));
     let (folded, all): (Vec<&IncidentRecord>, Vec<_>) =

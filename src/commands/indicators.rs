@@ -109,6 +109,8 @@ impl ListStoreArgs {
         emit(self.printed.output, &value, || text.trim_end().to_owned())
     }
 
+    /// Validates `since`, and returns the cluster whose archive is searched. It runs before the
+    /// list is changed, so that an invalid `--look-back` changes nothing.
     fn open_archive(&self, since: &str) -> Result<ClusterArgs> {
         TimeRange::parse(Some(since), None, host::clock::wall())?;
         match crate::block_on(self.store.try_select(None))? {

@@ -76,6 +76,7 @@ pub async fn run(args: &Arguments) -> Result<()> {
     Ok(())
 }
 
+/// Returns when and on which node the finding's label was last set.
 fn label_stamp(record: &ReplicatedFinding) -> Option<Stamp> {
     record.triage()?.classification.stamp()
 }
@@ -107,6 +108,7 @@ async fn apply_label(
     let (_, record) = findings.get(&parse_finding_id(finding)?).await?;
     let id = record.id;
     let before = record.classification();
+    // `run` handles `Expected`, so the last two arms are those of `none`.
     let new = match label {
         LabelArg::Tp => Some(Classification::TruePositive),
         LabelArg::Fp => Some(Classification::FalsePositive),
@@ -153,6 +155,8 @@ async fn print_totals(findings: &FindingSource) -> Result<()> {
     Ok(())
 }
 
+/// Prints how the labels affect one event. Each pair in `change` holds the value without labels,
+/// and then the value with them.
 fn print_change(change: &LabelEffect) {
     println!("  {}", visible(&change.summary));
     let describe = |verdict: Option<(f32, bool)>| match verdict {

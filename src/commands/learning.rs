@@ -98,6 +98,7 @@ fn indented(heading: &str, details: &[String]) -> String {
 fn show(common: &ClusterArgs, status: &LearningStatus) -> Result<()> {
     emit(common.output, &json!(status), || {
         let mut lines = learning_output::status_lines(status);
+        // The latest cycle comes first, then its result for each class, then the older cycles.
         let mut cycles = status.state.cycles.iter().map(learning_output::cycle_line);
         lines.extend(cycles.next());
         for (heading, details) in status.state.tried.iter().map(learning_output::class_result) {
@@ -130,10 +131,12 @@ async fn configure(common: &ClusterArgs, settings: RetrainingUpdate) -> Result<(
     let status = common.open()?.update_retraining(settings).await?;
     emit(common.output, &json!(status), || {
         let lines = learning_output::status_lines(&status);
+        // Only the lines about settings: the mode and, for federated training, the next line.
         lines[..=usize::from(status.state.federated)].join("\n")
     })
 }
 
+/// Requests a training cycle, and prints its progress until it ends.
 async fn cycle(common: &ClusterArgs) -> Result<()> {
     let cluster = common.open()?;
     let number = cluster.retrain().await?;

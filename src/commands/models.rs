@@ -48,6 +48,7 @@ pub fn run(arguments: Arguments) -> Result<()> {
     Ok(())
 }
 
+/// Prints a bundle's metadata, in the form that `pipeline::recorder::describe` returns.
 pub fn show(bundle: &Value) {
     let text = |key: &str| bundle[key].as_str().unwrap_or("?").to_owned();
     println!("bundle {} version {} seed {}", text("id"), bundle["version"], bundle["seed"]);

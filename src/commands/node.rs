@@ -38,7 +38,8 @@ Examples:
 
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// The time for which freed memory may count against the budget. An edge node has none to spare.
+/// The time for which the allocator may keep freed memory, which still counts against the node's
+/// budget. An edge node, which is one with an `uplink`, has none to spare and uses no delay.
 const MEMORY_RELEASE_DELAY: Duration = Duration::from_millis(200);
 
 /// The hint that is printed while no user can sign in.
@@ -80,7 +81,8 @@ fn start_mode(arguments: &Arguments) -> StartMode {
     }
 }
 
-/// Reads the configuration, and applies the parts of it that concern the whole process.
+/// Reads the configuration, and applies the parts of it that concern the whole process. The
+/// allocator's release delay applies until the returned guard is dropped.
 fn configure(arguments: &Arguments) -> Result<(NodeConfig, allocator::ReleaseGuard)> {
     let mut config = node_config(&arguments.config)?;
     if let Some(listen) = &arguments.api {
@@ -98,7 +100,8 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     let (config, _release) = configure(arguments)?;
     // Install the handler before reading the certificates, because SIGHUP may arrive at any time.
     let sighup = Hangups::listen()?;
-    // First, because the cluster's rules may be sealed.
+    // The vault is opened before the rules are loaded, because they may be stored encrypted. On a
+    // new node, this creates the master key.
     let vault = open_vault(&config, true)?;
     let rules = Arc::new(reloadable_rules(&config, load_rules)?);
 
@@ -249,6 +252,7 @@ fn load_tenant_rules(detection: &DetectionConfig, data: &Path) -> Result<Arc<Rul
 fn load_rules(detection: &DetectionConfig, data: &Path) -> Result<Arc<RuleSet>> {
     let dirs = [data.to_owned(), documents::documents_dir(data)];
     let indicators = crate::commands::indicators::load_set(&detection.indicators, &dirs)?;
+    // Tables are given in order of precedence, so the cluster's override the node's own.
     let context = super::context::load_tables(dirs.iter().rev().cloned().collect())?;
     let parsers =
         crate::parser_files::ParserArgs::default().load(Some(documents::documents_dir(data)))?;

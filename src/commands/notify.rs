@@ -199,6 +199,7 @@ async fn add(args: &AddArgs) -> Result<()> {
     let name = args.name.trim_end();
     let AddArgs { internal, plain, batch_size, .. } = *args;
     let config = ChannelSpec { target: channel, filter, internal, plain, tls, batch_size };
+    // No user is named, because the node takes an operator's name from the certificate.
     args.common.open()?.put_channel(name, config, "").await?;
 
     let next = match args.kind {
@@ -251,6 +252,7 @@ fn format_channel(view: &ChannelView) -> String {
     if view.paused {
         return text + "  paused; continue with `watchfire notify resume`\n";
     }
+    // A consumer fetches its findings itself, so it has no delivery status.
     if kind == "consumer" {
         return text;
     }

@@ -125,6 +125,7 @@ fn create(CreateArgs { dir, key, out }: &CreateArgs) -> Result<()> {
     let key =
         SigningKey::parse(&host::files::read(key)?).with_context(|| key.display().to_string())?;
     let pack = Pack::from_dir(dir, &key).with_context(|| dir.display().to_string())?;
+    // The pack is tested on its own, without any other added parsers.
     let summary = content::test(&pack, &Default::default()).context("no pack was created")?;
 
     let path = Index::publish(out, &pack)?;

@@ -150,7 +150,7 @@ fn add(paths: &[PathBuf], dir: Option<PathBuf>) -> Result<String> {
         report += &format!("{verb} the parser {name} ({})\n", plural(tests, "test", "tests"));
     }
 
-    // A new parser may take the records of one that was added earlier.
+    // A new parser may take the records of one that was added earlier, so all are tested.
     let parsers = store.compile().map_err(Error::msg)?;
     if let Some(failure) =
         parsers.added().iter().flat_map(|parser| failures(parser, &parsers)).next()

@@ -200,6 +200,7 @@ fn format_match(matched: &ReplayMatch) -> String {
 async fn replay(args: &ReplayArgs) -> Result<()> {
     let playbook = args.playbook.clone();
     let days = args.days;
+    // A missing `.json` file is reported as such, instead of being taken for a playbook's name.
     let is_file = Path::new(&playbook).is_file() || playbook.ends_with(".json");
     let document = is_file.then(|| paths::read_text(Path::new(&playbook))).transpose()?;
     let values = args.values.iter().cloned().collect();

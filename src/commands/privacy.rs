@@ -1,4 +1,7 @@
 //! `watchfire privacy`: personal data in a cluster.
+//!
+//! A subject is a name whose data is exported, erased or held. The provider is the default tenant,
+//! which operates the cluster for the others.
 
 mod export;
 
@@ -25,7 +28,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The time to wait for a node that responds but has not received the change.
 const CATCH_UP_TIME: Duration = Duration::from_secs(10);
 
-/// The sampled records from which their share says whether a name is a common word.
+/// The smallest sample of archived records that is used to judge whether a name is a common word.
 const MIN_SAMPLE: u64 = 1_000;
 
 const AFTER_HELP: &str = "\
@@ -149,6 +152,8 @@ async fn erase(args: &EraseArgs) -> Result<ExitCode> {
     let cluster = common.open()?;
     let at = admin::now();
     let (subject, preview) = cluster.find_subject(name).await?;
+    // If a log's clock is ahead, the erasure extends to the subject's latest finding, but at most
+    // `MAX_LEAD_SECS` into the future.
     let until = preview.latest.map_or(at, |latest| latest.clamp(at, at.plus_secs(MAX_LEAD_SECS)));
     let (covered, sampled) = preview.sampled;
     let plan = format!(
@@ -173,6 +178,7 @@ async fn erase(args: &EraseArgs) -> Result<ExitCode> {
         );
     }
 
+    // A name in over a tenth of the sampled records is probably a common word.
     if !force && sampled >= MIN_SAMPLE && covered * 10 > sampled {
         emit_field(common.output, "plan", &plan)?;
         bail!(
@@ -281,7 +287,8 @@ async fn apply_list(
 /// Waits until each reachable node has applied `erasures`, or has failed.
 async fn wait(cluster: &ClusterClient, erasures: &[Erasure]) -> Result<NodeResults<PrivacyStatus>> {
     let bar = progress_bar(None, "{spinner} {msg}");
-    // Followers learn of a commit a moment after the leader.
+    // Followers learn of a commit a moment after the leader, so first wait until the erasures are
+    // listed. The control log may shorten `until`, but not to before the order's time `at`.
     loop {
         let known = cluster.erasure_list().await?.erasures;
         let known: BTreeMap<_, _> =
@@ -319,6 +326,7 @@ async fn wait(cluster: &ClusterClient, erasures: &[Erasure]) -> Result<NodeResul
     }
 }
 
+/// Returns the latest version of the erasure list that any reachable node has.
 fn newest(nodes: &NodeResults<PrivacyStatus>) -> u64 {
     nodes.values().flatten().map(|status| status.version).max().unwrap_or(0)
 }

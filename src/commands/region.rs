@@ -115,6 +115,7 @@ pub fn unreachable(all: &BTreeMap<String, String>) -> String {
     all.iter().map(|(name, reason)| format!("{name} unreachable: {reason}\n")).collect()
 }
 
+/// Sets a region's directive, or clears it if `order` is `None`, and prints the resulting moves.
 async fn apply_order(args: &RegionArgs, order: Option<RegionDirective>) -> Result<ExitCode> {
     let cluster = args.common.open()?;
     if args.plan {

@@ -57,6 +57,7 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
     let pdf = args.out.join(format!("{name}.pdf"));
     let csv = args.out.join(format!("{name}.csv"));
     let brand = super::tenants::brand(&args.common.open()?).await?;
+    // Both files are readable only by their owner.
     host::files::write(&pdf, &export::evidence_pdf(&evidence, &brand), true)?;
     host::files::write(&csv, &export::evidence_csv(&evidence), true)?;
 

@@ -1,4 +1,7 @@
 //! `watchfire respond`: starts playbook runs, and approves, rejects or undoes their actions.
+//!
+//! Starting, answering and stopping a run pass `""` as the acting user, because the node takes an
+//! operator's name from the certificate.
 
 use crate::prompt::{ClusterArgs, emit};
 use admin::CommitOutcome;
@@ -283,6 +286,8 @@ fn format_run(run: &RunSummary) -> String {
     let entity = visible(&run.entity);
     let mut text = format!("{id}  {started}  {status:9} {playbook}{about}{entity}");
 
+    // The line ends with the state of an undo, unless the run is waiting for an answer. Otherwise
+    // it ends with the run's detail or, if there is none, with the last decision.
     let outcome = match (&run.undo, &run.last_decision) {
         (Some(undo), _) if run.status != RunState::Waiting => undo.to_string(),
         (_, Some(decision)) if run.detail.is_empty() => decision.to_string(),

@@ -35,6 +35,7 @@ pub struct Arguments {
 }
 
 pub async fn run(args: &Arguments) -> Result<()> {
+    // `--at` has the syntax of a search's `--since`, so it is parsed as the start of a range.
     let past = search::TimeRange::parse(args.at.as_deref(), None, admin::now())?;
     let at = if args.at.is_some() { past.from } else { admin::now() };
     let query = match args.name.clone() {

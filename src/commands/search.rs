@@ -108,7 +108,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         return print(&search.query.to_rule(title, "medium")?);
     }
 
-    // Scripts rely on the original records.
+    // A pipe gets the original records instead of summaries, because scripts rely on them.
     let default =
         if platform::process::stdout().is_terminal() { Format::Summary } else { Format::Text };
     let format = arguments.output.unwrap_or(default);
@@ -138,6 +138,7 @@ pub async fn with_spinner<T>(work: impl Future<Output = T>) -> T {
     result
 }
 
+/// Fetches and prints pages until there are no more, or `wanted` events have been printed.
 async fn search_cluster(
     cluster: &ClusterClient,
     mut request: SearchRequest,

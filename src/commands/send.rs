@@ -196,6 +196,7 @@ fn print_outcomes(
     logs: Vec<ShipOutcome>,
     names: &BTreeMap<u64, String>,
 ) -> Result<()> {
+    // The built-in rules are loaded only to tell which kinds of record no rule covers.
     let rules = logs.iter().any(|log| !log.kinds.is_empty()).then(|| RuleSet::load(true, &[]).0);
     let mut output: BTreeMap<String, Value> = BTreeMap::new();
     let log_count = logs.len();
@@ -229,6 +230,7 @@ const MAX_LISTED_LOGS: usize = 20;
 struct LogReport {
     log: ShipOutcome,
     durability: Durability,
+    /// The number of events that each node acknowledged, by node name.
     scored_by: BTreeMap<String, u64>,
     /// Counts of the record kinds that no rule covers.
     unrecognised: Option<Vec<(String, u64)>>,
@@ -292,6 +294,7 @@ impl LogReport {
             println!("  incomplete: {reason}");
         }
         if let Some(unrecognised) = unrecognised.as_ref().filter(|kinds| !kinds.is_empty()) {
+            // `earlier` counts the events that previous runs had sent.
             let read = log.counts.events - log.earlier;
             println!("  {}", words::unanalyzed(unrecognised, read));
         }

@@ -232,6 +232,7 @@ fn load_experiment(name_or_path: &str) -> Result<Experiment> {
     Experiment::parse(&text).with_context(|| name_or_path.to_owned())
 }
 
+/// Parses an inclusive range such as `1..200`, or a single seed.
 fn parse_seeds(text: &str) -> Result<SeedRange, String> {
     let invalid = || format!("`{text}` is not a range of seeds such as 1..200");
     let (from, to) = text.split_once("..").unwrap_or((text, text));
@@ -251,6 +252,7 @@ fn parse_world(text: &str) -> Result<WorldKind, String> {
     }
 }
 
+/// Parses a time such as `41.203s` into microseconds.
 fn parse_time(text: &str) -> Result<u64, String> {
     let micros =
         simulations::experiment::signed_micros(text).and_then(|signed| u64::try_from(signed).ok());

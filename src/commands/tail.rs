@@ -21,6 +21,7 @@ const READ_TIMEOUT: Duration = Duration::from_secs(25);
 
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
+/// The name of this client's only subscription on the socket.
 const CHANNEL: &str = "tail";
 
 const AFTER_HELP: &str = "\
@@ -87,6 +88,7 @@ struct Tail<'a> {
     /// The position in the stream to resume from.
     position: Option<String>,
     printed: u64,
+    /// Whether any connection has had its subscription confirmed.
     has_subscribed: bool,
 }
 
@@ -114,6 +116,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
 }
 
 impl Tail<'_> {
+    /// Connects to the first address of `host` that accepts, with TLS if `is_secure`.
     fn open(&self, host: &str, port: u16, is_secure: bool) -> Result<Box<dyn Connection>> {
         let mut socket = Err(anyhow!("host not found"));
         for address in (host, port).to_socket_addrs()? {
@@ -137,6 +140,7 @@ impl Tail<'_> {
 
         let uri = request.uri();
         let is_secure = url.starts_with("https");
+        // A URL has brackets around an IPv6 address, which the resolver does not accept.
         let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
         let port = uri.port_u16().unwrap_or(if is_secure { 443 } else { 80 });
         let connection = self.open(host, port, is_secure).map_err(lost)?;
@@ -160,6 +164,8 @@ impl Tail<'_> {
         }
     }
 
+    /// Returns the request to subscribe. A named consumer has its filter and position on the
+    /// server, so it sends no `wants`. `unfold` asks for similar findings one by one, not grouped.
     fn subscription(&self) -> Value {
         let Arguments { severity, class, entity, query, consumer, .. } = self.arguments;
         let wants = consumer.is_none().then(|| {
@@ -185,6 +191,7 @@ impl Tail<'_> {
             let Message::Text(text) = socket.read().map_err(lost)? else { continue };
             let message: Value = serde_json::from_str(&text).map_err(lost)?;
             if let Some(error) = message["error"].as_str() {
+                // An error before the first confirmation means that the subscription was refused.
                 let failure =
                     if self.has_subscribed { Failure::Connection } else { Failure::Fatal };
                 return Err(failure(anyhow!("{}", visible(error))));
@@ -197,6 +204,7 @@ impl Tail<'_> {
                 }
                 "finding" if Some(self.printed) != self.arguments.count => {
                     self.print(&message["data"]).map_err(|error| Failure::Fatal(error.into()))?;
+                    // Only a named consumer's findings have a sequence number to acknowledge.
                     unconfirmed = message["sequence"].clone();
                     if !unconfirmed.is_null() {
                         let ack =
@@ -211,7 +219,8 @@ impl Tail<'_> {
                 _ => {}
             }
 
-            // A new node replays from an earlier time, which its confirmation would skip.
+            // After a reconnection, the node confirms the subscription and then replays earlier
+            // findings. Resuming from the confirmation's ID would skip those not yet received.
             let is_reconfirmation = message["event"] == "subscribed" && self.position.is_some();
             if let Some(id) = message["id"].as_str().filter(|_| !is_reconfirmation) {
                 self.position = Some(id.to_owned());

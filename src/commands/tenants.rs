@@ -130,7 +130,7 @@ pub async fn run(command: &TenantsCommand) -> Result<()> {
     }
 }
 
-/// Returns the brand of the client's tenant.
+/// Returns the title, colour and logo of the client's tenant. The title defaults to its name.
 pub async fn brand(cluster: &ClusterClient) -> Result<Brand> {
     let Some(name) = cluster.transport.tenant() else { return Ok(Brand::default()) };
     let (mut tenants, _) = cluster.tenants().await?;
@@ -221,6 +221,8 @@ async fn put(args: &SettingsArgs, is_new: bool) -> Result<()> {
     emit(args.common.output, &json!({ "tenant": name }), || text)
 }
 
+/// Gives a user of the default tenant a role in other tenants, or withdraws it if `role` is `None`.
+/// In each of them, the user appears under a separate guest name.
 async fn grant(args: &GuestArgs, role: Option<Role>) -> Result<()> {
     let cluster = args.common.open()?;
     let user = visible(&args.user);

@@ -184,6 +184,7 @@ fn prepare(arguments: &Arguments, nodes: &mut [PlannedNode]) -> Result<bool> {
         ca::issue(dir, "operator", None, CERTIFICATE_VALIDITY)?;
     }
 
+    // The consensus timing profile must suit the round-trip time in milliseconds.
     let profile = match arguments.wan {
         0..=10 => "lan",
         11..=80 => "wan80",
@@ -325,7 +326,7 @@ async fn announce_readiness(arguments: &Arguments, nodes: &[PlannedNode]) {
         }
     }
 
-    // One string, because each part of a format would be written on its own.
+    // One write, so that a script that sees `ready.` also sees the lines after it.
     let text = format!("\n{}\n", lines.join("\n"));
     print!("{text}");
 }
@@ -398,6 +399,7 @@ async fn watch(
 
 /// Stops all nodes, killing any that do not exit in time.
 async fn stop_all(mut children: Vec<Child>) {
+    // A node exits when its standard input closes. Closing all first lets them stop in parallel.
     for child in &mut children {
         drop(child.stdin.take());
     }

@@ -83,6 +83,8 @@ pub async fn run(command: &VaultCommand) -> Result<ExitCode> {
         VaultCommand::Rotate(change) => {
             let cluster = change.common.open()?;
             let generation = cluster.rotate_vault().await?;
+            // The generation is the Unix time of a node's last rotation. A node without keys has
+            // nothing to rotate.
             let has_begun =
                 |status: &VaultStatus| status.generation >= generation || status.keys.is_empty();
             return wait(&cluster, change, has_begun).await;
@@ -107,12 +109,13 @@ fn decrypt(file: &Path, key_file: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Makes a sealed file readable until the result is dropped.
+/// Lets `host::sealed` decrypt `file` with the keys in `key_file`, until the result is dropped.
 pub fn mount(key_file: &Path, file: &Path) -> Result<Arc<Vault>> {
     let policy = Policy { keys: encryption::read_key_file(key_file)?, ..Policy::default() };
     Ok(Vault::mount(&[file.to_owned()], policy))
 }
 
+/// Writes a new master key to `file`. With `add`, the existing keys are kept after it.
 fn keygen(file: &Path, add: bool) -> Result<()> {
     use std::os::unix::fs::{MetadataExt as _, fchown};
     let name = file.display();
@@ -157,6 +160,7 @@ async fn wait(
     let mut stall = Stall::new();
     loop {
         let mut nodes = cluster.vault_status().await?;
+        // A node that has not seen the change yet still reports the previous one as complete.
         for status in nodes.values_mut().flatten() {
             status.complete &= has_begun(status);
         }

@@ -68,6 +68,7 @@ impl Draft {
 /// The console's UI state.
 #[derive(Default)]
 pub struct App {
+    /// The index of the current page in `PAGES`.
     pub page: usize,
     /// The snapshot on display. `updated_at` is the time at which it arrived.
     pub snapshot: Snapshot,
@@ -79,12 +80,14 @@ pub struct App {
     selection: [usize; PAGES.len()],
     pub filter: String,
     pub editing_filter: bool,
+    /// The detail view, which replaces the rows while it is open.
     pub open: Option<Detail>,
     pub help: bool,
     pub paused: bool,
     /// The outcome of the last change.
     pub message: String,
     pub is_replay: bool,
+    /// The text being typed. While there is one, keys edit it instead of acting as commands.
     pub draft: Option<Draft>,
 }
 
@@ -154,6 +157,7 @@ impl App {
     fn switch_page(&mut self, page: usize) {
         self.page = page;
         self.open = None;
+        // Otherwise `refresh_rows` would follow a selection taken from the previous page's rows.
         self.rows = Vec::new();
         self.refresh_rows();
     }
@@ -168,6 +172,7 @@ impl App {
         self.selection[self.page] = self.selected().saturating_add_signed(lines).min(last);
     }
 
+    /// Returns the ID of the incident or playbook run in the selected row.
     fn selected_subject(&self) -> Option<&str> {
         self.rows.get(self.selected())?.subject.as_deref()
     }
@@ -183,6 +188,8 @@ impl App {
         }
     }
 
+    /// Opens the detail view of the selected incident or approval. For an incident, returns the
+    /// request for its history and the explanation of its first finding.
     fn open(&mut self) -> Option<UiCommand> {
         let Some(incident) = self.incident().cloned() else {
             let run = self.selected_subject()?;

@@ -95,6 +95,7 @@ fn list(frame: &mut Frame<'_>, app: &App, area: Rect) {
     frame.render_widget(Text::from(lines), area);
 }
 
+/// Returns the footer: the text being typed, the filter, or else the snapshot's time or age.
 fn status(app: &App, width: u16) -> String {
     if let Some(draft) = &app.draft {
         // The end of a long comment stays in view.

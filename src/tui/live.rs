@@ -73,6 +73,8 @@ impl LiveClient {
     }
 }
 
+/// Alternates between fetching a snapshot and waiting up to `interval` for a request, so that each
+/// change is followed at once by a new snapshot.
 async fn poll_cluster(
     cluster: ClusterClient,
     config: PathBuf,
@@ -82,6 +84,7 @@ async fn poll_cluster(
     mut request_rx: UnboundedReceiver<ConsoleRequest>,
 ) {
     let clock = SystemClock::start();
+    // The last list of incidents, which is transferred again only if it has changed.
     let mut known = None;
     let mut undo = None;
     loop {
@@ -144,6 +147,7 @@ async fn execute(
 
 async fn explain(findings: &FindingSource, id: FindingId) -> Result<String> {
     let (_, record) = findings.get(&FindingRef::Id(id)).await?;
+    // The same budget as the default of `watchfire explain`.
     let options = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
     let (explained, missing) = findings.explain(id, &options).await?;
 

@@ -41,7 +41,9 @@ pub enum PlaybackCommand {
 pub struct Recording {
     snapshots: Vec<Snapshot>,
     position: usize,
+    /// The position whose snapshot `next` last returned.
     shown: Option<usize>,
+    /// The time at which playback started or last advanced, or `None` while it is paused.
     last_advance: Option<Instant>,
 }
 

@@ -41,6 +41,7 @@ impl Row {
     }
 }
 
+/// Returns the header and the rows of the page with this index in `PAGES`.
 pub fn rows(snapshot: &Snapshot, page: usize) -> (String, Vec<Row>) {
     match page {
         0 => ("Work queue: approvals, incidents, system problems".into(), queue(snapshot)),
@@ -115,6 +116,7 @@ fn problems(snapshot: &Snapshot) -> Vec<Row> {
     let mut all: Vec<Row> =
         snapshot.missing.iter().map(|reason| Row::new(Urgency::Critical, reason.clone())).collect();
     for node in &snapshot.nodes {
+        // An empty role means that the node is unreachable.
         let urgency = if node.role.is_empty() { Urgency::Critical } else { Urgency::Warning };
         let trouble = |reason: &String| Row::new(urgency, format!("node {}: {reason}", node.name));
         all.extend(node.problems.iter().map(trouble));
@@ -174,6 +176,7 @@ fn incident_rows(snapshot: &Snapshot, limit: usize) -> (String, Vec<Row>) {
 
 /// Formats a time without seconds, and without the year if that is the year of `now`.
 fn short_time(at: Timestamp, now: &str) -> String {
+    // In `2026-01-05T08:00:00Z`, the month starts at byte 5 and the minutes end at byte 16.
     let full = time(at);
     let from = if full.get(..5) == now.get(..5) { 5 } else { 0 };
     // A time on a relative clock has no date.
@@ -265,6 +268,7 @@ fn audit(snapshot: &Snapshot) -> Vec<Row> {
         let line = admin::changes::line(entry);
         Row::new(Urgency::Normal, format!("{number:>6}  {time:20}  {line}"))
     };
+    // A failed request has two entries, of which only the failure is shown.
     let requests = admin::changes::outcomes(snapshot.audit.iter().collect(), |(_, entry, _)| entry);
     requests.into_iter().map(line).collect()
 }

@@ -66,8 +66,11 @@ pub struct NodeSummary {
     /// The Raft role, such as `leader`. Empty if the node is unreachable.
     pub role: String,
     pub votes: bool,
+    /// Whether the node is applying the control log.
     pub serving: bool,
+    /// Whether the node is in contact with a quorum.
     pub durable: bool,
+    /// The index of the last control log entry that the node has applied.
     pub applied: u64,
     /// Health warnings, or the reason that the node is unreachable.
     #[serde(rename = "troubles")]
@@ -79,10 +82,13 @@ pub struct NodeSummary {
 pub struct RegionSummary {
     pub name: String,
     pub nodes: usize,
+    /// Number of workloads whose home is this region.
     pub home: usize,
+    /// Number of workloads that the region's nodes own.
     pub owned: usize,
     /// Number of workloads without an active owner.
     pub unserved: usize,
+    /// The operator's directive, if any: a drain, failover or isolation.
     pub order: Option<String>,
 }
 
@@ -103,6 +109,8 @@ impl Snapshot {
         Self { at: time(now), missing: vec![error.to_string()], ..Self::default() }
     }
 
+    /// Returns an incident's triage state. Recordings of release 0.1.0 lack it, so there the status
+    /// is derived from the incident's findings.
     pub fn triage_of(&self, incident: &Incident) -> IncidentTriage {
         self.triage.get(&incident.id).cloned().unwrap_or_else(|| {
             let mut all = incident.findings.iter().filter_map(|id| self.handled.get(id));

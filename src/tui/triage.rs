@@ -25,7 +25,9 @@ pub enum Change {
 pub struct Undo {
     pub incident: IncidentId,
     action: Option<Action>,
+    /// The label that each finding had before the change.
     labels: Vec<(FindingId, Option<Classification>)>,
+    /// The exceptions that the change added.
     exceptions: Vec<ExceptionId>,
 }
 
@@ -47,6 +49,7 @@ pub async fn apply(
 
     let outcome = source.act_on_incident(id, action, &author(source)).await?;
     if let Some(id) = outcome.comment {
+        // An edit without a text erases the comment.
         undo.action = Some(Action::EditComment { id, text: None, is_admin: false });
     }
     let result = if outcome.is_changed { "done" } else { "no change" };
@@ -79,6 +82,7 @@ async fn prepare(
                 Some(ClosingReason::Expected) => {
                     undo.exceptions = source.suppress(&findings).await?
                 }
+                // Closing as a true or false positive overwrites the findings' labels.
                 Some(_) => undo.labels = labels(source, &findings).await?,
                 None => {}
             }
@@ -149,6 +153,7 @@ impl Undo {
             source.act_on_incident(self.incident, action, &author(source)).await?;
         }
 
+        // An update sets one value, so the findings are restored in one batch per former label.
         for label in [None, Some(Classification::TruePositive), Some(Classification::FalsePositive)]
         {
             let ids = self

@@ -75,6 +75,7 @@ pub async fn run(command: &ActorsCommand) -> Result<()> {
 }
 
 async fn inspect(ActorArgs { node, path, common }: &ActorArgs) -> Result<()> {
+    // Lists the actors of this node only, including their state.
     let listed = common.open()?.actors(Some(node), true).await?.pop().map(|listing| listing.actors);
     let actors =
         listed.unwrap_or(Ok(Vec::new())).map_err(|why| anyhow!("{node} is unavailable: {why}"))?;

@@ -15,9 +15,11 @@ use std::time::{Duration, Instant};
 /// Time that the nodes may take to exit after `up` is killed.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(20);
 
+/// The other Sigma engine with which the JSON jobs are compared.
 const PEER: &str = "rsigma";
 
-/// A job. In its command line, `BUNDLE` stands for one that the same binary trained on the input.
+/// A command to time. In `line`, `INPUT` stands for `input`, and `BUNDLE` for a model bundle that
+/// the same binary trained on that input.
 struct Job {
     title: &'static str,
     input: &'static str,
@@ -82,6 +84,7 @@ pub fn run(args: &Arguments) -> Result<()> {
     }
 
     if let Some(sigma) = &args.sigma {
+        // Fail early if the checkout lacks a directory of rules.
         for rules in JOBS.iter().filter_map(|job| job.sigma) {
             resolve(&sigma.join(rules.dir))?;
         }
@@ -194,11 +197,12 @@ fn generate(program: &Program<'_>, hours: f64, seed: u64) -> Result<()> {
         program.run(program.dir, &format!("generate --seed {seed} --out {logs}"))?;
     }
 
+    // A small separate log, which `LocalCluster::start` sends before the timed run.
     let seed = seed.wrapping_add(2);
     program.run(program.dir, &format!("generate --seed {seed} --out first --hours 0.05"))
 }
 
-/// Counts the records of a log, or of the logs in a directory.
+/// Counts the records of a log, or of the logs in a directory, without Zeek's `#` header lines.
 fn count_records(path: &Path) -> Result<u64> {
     if path.is_dir() {
         return crate::paths::entries(path)?.iter().map(|log| count_records(log)).sum();
@@ -240,12 +244,15 @@ impl Program<'_> {
         Ok(())
     }
 
+    /// Times one run. A `send` gets a new cluster, whose start is not timed.
     fn timed(&self, line: &str) -> Result<Timing> {
         let scratch = tempfile::tempdir_in(self.dir)?;
         let cluster = line.starts_with("send").then(|| LocalCluster::start(self, scratch.path()));
         let cluster = cluster.transpose()?;
         let cwd = if cluster.is_some() { scratch.path() } else { self.dir };
 
+        // The kernel's total for child processes covers only those that have exited, so the running
+        // nodes are added one by one.
         let cpu_time = || {
             let nodes = cluster.iter().flat_map(|up| &up.nodes);
             usage::children_cpu_time()
@@ -261,6 +268,7 @@ impl Program<'_> {
         })
     }
 
+    /// Runs `line` under valgrind, and returns the number of instructions executed.
     fn instructions(&self, line: &str) -> Result<u64> {
         let mut valgrind = Command::new("valgrind");
         valgrind.args(["--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=counted"]);
@@ -284,6 +292,7 @@ struct LocalCluster {
 }
 
 impl LocalCluster {
+    /// Runs `watchfire up` in `cwd` on three consecutive free ports, and waits until it is ready.
     fn start(program: &Program<'_>, cwd: &Path) -> Result<Self> {
         let free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
         let all_free = |first: &u16| (*first..first + 3).all(free);

@@ -150,12 +150,14 @@ fn table(args: &CompareArgs, rows: &[ComparedIncident], events: u64) -> String {
 }
 
 impl CompareArgs {
+    /// Loads the cluster's bundle of that version if `name` is a number, and otherwise a file.
     async fn load_bundle(&self, name: &str) -> Result<Bundle> {
         let Ok(version) = name.parse() else { return paths::read_bundle(Path::new(name)) };
         let bytes = self.common.open()?.bundle(version).await?;
         Bundle::decode(&bytes).with_context(|| format!("bundle {version}"))
     }
 
+    /// Runs detection on the logs with `bundle` and the built-in rules.
     async fn analyze(&self, bundle: Bundle, budget: Budget) -> Result<Analysis> {
         let (inputs, problems) = paths::logs(&self.on);
         let request = RunRequest {
@@ -164,6 +166,7 @@ impl CompareArgs {
             options: self.dates.options_with(self.parsers.load(None)?),
             ..RunRequest::new(inputs, RuleSet::load(true, &[]).0.into(), budget)
         };
+        // The run is never asked to stop, and `drop` discards its progress handles.
         let (_stop_tx, stop) = tokio::sync::watch::channel(false);
         let report = standalone::run(request, stop, drop).await?;
 
@@ -173,6 +176,7 @@ impl CompareArgs {
             }
         }
         let events = report.verdicts.total;
+        // `by_voters` counts the events that models scored, as opposed to rules alone.
         if report.verdicts.by_voters == 0 {
             bail!("the bundle has no models for any of the {events} events in these logs");
         }

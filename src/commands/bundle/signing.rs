@@ -47,6 +47,7 @@ pub fn read_signature(bundle: &Path) -> Result<Option<Signature>> {
 
 pub fn sign(SignArgs { file, key }: &SignArgs) -> Result<()> {
     let bundle = std::fs::read(file).with_context(|| file.display().to_string())?;
+    // Only a check, so that nothing but a valid bundle gets signed.
     detection::bundle::Bundle::decode(&bundle).with_context(|| file.display().to_string())?;
     let key =
         SigningKey::parse(&host::files::read(key)?).with_context(|| key.display().to_string())?;
@@ -62,6 +63,7 @@ pub fn sign(SignArgs { file, key }: &SignArgs) -> Result<()> {
 pub async fn trust(args: &TrustArgs) -> Result<()> {
     let cluster = args.common.open()?;
     if let Some(key) = args.key {
+        // Passing no name withdraws the trust.
         cluster.trust_signer(key, (!args.remove).then_some(&args.name)).await?;
     }
 

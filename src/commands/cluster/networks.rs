@@ -34,6 +34,7 @@ pub async fn run(args: &NetworksArgs) -> Result<()> {
         cluster.set_flag(INTERNAL_NETWORKS_FLAG, value.as_deref()).await?;
         args.networks.clone().unwrap_or_default()
     } else {
+        // Reads the leader's latest value, instead of a node's local and possibly stale one.
         let (_, flags) = cluster.flags(false).await?;
         let value = flags.get(INTERNAL_NETWORKS_FLAG).map_or("", |list| list.as_str());
         let parsed = value.parse().map_err(|error: String| anyhow!(error));

@@ -1,4 +1,7 @@
 //! Creates and runs an edge node's directory.
+//!
+//! An edge node runs as a cluster of one node with its own CA. Its uplink is the connection over
+//! which it reports to the central cluster's API.
 
 use crate::commands::{ca, node};
 use anyhow::{Context as _, Error, Result, bail};
@@ -51,7 +54,9 @@ pub struct JoinArgs {
     run: RunArgs,
 }
 
+/// Returns the validated text of `edge.toml`.
 fn config_text(args: &JoinArgs, token: &EdgeToken) -> Result<String> {
+    // JSON's string syntax also serves as TOML's.
     let quote = |text: &str| serde_json::Value::from(text).to_string();
     let urls = token.urls.iter().map(|url| quote(url)).collect::<Vec<_>>().join(", ");
     let authorities =
@@ -116,6 +121,8 @@ fn redeem(token: &EdgeToken, dir: &Path) -> Result<()> {
     let client = |key| {
         ApiClient::new(token.urls.clone(), token.authorities.clone(), key).map_err(Error::msg)
     };
+    // An earlier attempt may have used up the token. An empty report then tests whether that
+    // attempt registered the key.
     if let Err(reason) = client(token.key.clone())?.join(&key)
         && client(key)?.send(&Report::default()).is_err()
     {
@@ -146,6 +153,7 @@ pub fn run(args: &RunArgs) -> Result<ExitCode> {
         bail!("{} not found; run `watchfire edge join TOKEN` first", config.display());
     }
 
+    // On its first start the node has no stored identity, and founds its own cluster.
     let found = load_identity(&node_config(&config)?)?.is_none();
     let arguments =
         node::Arguments { config, found, while_stdin: args.while_stdin, ..Default::default() };

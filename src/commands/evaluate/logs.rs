@@ -103,6 +103,7 @@ pub fn run(args: &Args) -> Result<()> {
     }
 }
 
+/// Runs detection on the logs with only the parts that `method` uses.
 fn analyze(args: &Args, method: &Method) -> Result<RunReport> {
     let (inputs, _) = paths::require_logs(&args.paths, false, false, "read")?;
     let Some(size) = inputs.iter().map(|(_, size)| *size).sum::<Option<u64>>() else {

@@ -7,6 +7,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 pub struct EvaluationOutcome<'a> {
+    /// The name of each scored session or block, in the order of `positive` and `scored`.
     pub rows: Vec<String>,
     /// Whether each row belongs to the positive (attack) class.
     pub positive: Vec<bool>,
@@ -17,7 +18,8 @@ pub struct EvaluationOutcome<'a> {
 }
 
 impl EvaluationOutcome<'_> {
-    /// Writes `row,label,score,verdict` and the detector's calibrated tail.
+    /// Writes `row,label,score,verdict` and the detector's tail, which says how rarely benign rows
+    /// score as high: 3 means 1 in 10^3.
     pub fn write(&self, path: &Path) -> Result<()> {
         let mut text = format!("row,label,score,verdict,{}\n", self.detector);
         for (i, row) in self.rows.iter().enumerate() {
@@ -55,6 +57,8 @@ impl EvaluationOutcome<'_> {
         measure("TPR at FPR <= 1%", |metrics| metrics.hits_at_one_percent);
 
         println!("at the threshold set from {} held-out benign samples:", self.scored.held_out);
+        // The share of flagged rows is the FPR among negative rows, and the TPR among positive
+        // ones.
         for (name, class) in [("FPR", false), ("TPR", true)] {
             let verdicts = || {
                 positive

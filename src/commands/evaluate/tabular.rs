@@ -216,6 +216,8 @@ fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Resul
     Ok(TrainedModels { bundle, layout, class, classifier, rows })
 }
 
+/// Deals the benign rows to `regions` parts, in turn or in `consecutive` runs, trains on each part
+/// and combines the models.
 fn train_federated(
     class: EventClass,
     rows: &LabelledRows,
@@ -257,6 +259,7 @@ fn add_baselines(
     let test = scorer.encode(trained.class, test).encoded;
 
     let is_attack: Vec<bool> = trained.rows.labels.iter().map(|label| *label > 0).collect();
+    // The tail is -log10 of the false positive rate that the budget allows.
     let rate = 10f64.powf(-f64::from(arguments.budget.threshold_tail(None)));
     let attack: Vec<bool> = labels.iter().map(|label| *label != arguments.benign).collect();
     for baseline in score_baselines(train.view(), &is_attack, test.view(), rate, arguments.seed) {
@@ -306,6 +309,7 @@ fn classify(
     Ok(Some((0..scored.len()).map(name).collect::<Result<_, _>>()?))
 }
 
+/// Recognizes the value of `--benign` in a table's label column.
 struct BenignLabel<'a> {
     expected: &'a str,
     /// Whether the table contains the exact spelling, in which case other spellings are different
@@ -396,6 +400,9 @@ fn score_rows(
     }
 }
 
+/// Writes the `--scores` file. Each detector's column holds its tail, -log10 of the share of benign
+/// rows that score as high. With `names`, the columns `named` and `sure` hold the predicted attack
+/// label and its probability.
 fn write_scores(
     arguments: &Args,
     sheet: &Sheet,

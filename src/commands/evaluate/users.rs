@@ -46,6 +46,8 @@ pub struct Args {
 /// Whether each block to score is a masquerader's, by account name and block index.
 type Labels = BTreeMap<(String, usize), bool>;
 
+/// Reads lines such as `ann,57,1`, ignoring a byte order mark. Labels of the first `clean` blocks
+/// are dropped, because those blocks are training data.
 fn read_labels(path: &Path, clean: usize) -> Result<Labels> {
     let text = std::fs::read_to_string(path).with_context(|| path.display().to_string())?;
     let mut all = Labels::new();

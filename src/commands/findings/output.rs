@@ -90,7 +90,8 @@ fn describe_stamp(stamp: Option<Stamp>) -> String {
     })
 }
 
-/// Spells a class as ATT&CK does. JSON keeps the released value.
+/// Spells a class as ATT&CK does. `FindingClass::name` has the spelling "defence", which cannot
+/// change because it is also the value in JSON.
 const fn class_name(class: domain::FindingClass) -> &'static str {
     match class {
         domain::FindingClass::DefenceEvasion => "defense_evasion",

@@ -1,4 +1,7 @@
 //! `watchfire forecast --findings`: forecasts from the hourly counts of a cluster or of `detect`.
+//!
+//! An outlook is one series of hourly counts together with its forecast. A band is a forecast's
+//! prediction interval at one level, such as 80%.
 
 use super::Arguments;
 use super::output::{print_capacity, print_forecasts};
@@ -148,6 +151,7 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
         }
     }
 
+    // Capacity is planned from the totals of all classes, whose measures have the class `None`.
     let totals = |wanted| results.get(measures.iter().position(|measure| *measure == wanted)?);
     let costs = args.costs(measured);
     let inputs = totals(Measure::Events(None)).zip(totals(Measure::Findings(None)));

@@ -14,6 +14,8 @@ const MAX_NAME_WIDTH: usize = 48;
 
 const MAX_SERIES: usize = 40;
 
+/// Prints a line for each of the first series, and then the critical windows: the periods in which
+/// a series may exceed its threshold. `series_count` includes series that `results` omits.
 pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Result<()> {
     let mut out = platform::process::stdout();
     let shown = &results[..results.len().min(MAX_SERIES)];
@@ -27,7 +29,9 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
     )?;
     for result in shown {
         let forecast = &result.forecast;
+        // Only the expected value is used, so the interval's level of 0 is arbitrary.
         let total = forecast.sum(0..forecast.mean.len(), 0.0).expected;
+        // The peak is that of the first prediction interval's upper bound, or else of the mean.
         let first = forecast.bands.first();
         let high = first.map_or(&forecast.mean, |band| &band.high);
         let peak = (0..high.len()).max_by(|a, b| high[*a].total_cmp(&high[*b])).unwrap_or_default();

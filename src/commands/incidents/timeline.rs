@@ -26,6 +26,7 @@ pub async fn run(args: &TimelineArgs) -> Result<()> {
     while let Some(part) = export.next_part(&source).await? {
         print(&String::from_utf8_lossy(&part))?;
     }
+    // A gap describes rows that are missing. The command fails after printing the others.
     if let Some(gap) = export.gap() {
         bail!(gap);
     }

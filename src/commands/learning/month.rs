@@ -49,6 +49,7 @@ pub fn run(args: &MonthArgs) -> Result<()> {
 }
 
 fn show(day: &DayReport) {
+    // Days count from 1, which is a Monday.
     let weekday = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"][day.day as usize % 7];
     let false_positives = plural(day.false_findings as u64, "false positive", "false positives");
     let news = day.news.as_ref().map_or_else(String::new, |news| format!("  [{news}]"));

@@ -172,6 +172,8 @@ pub struct JiraArgs {
     transition: Option<String>,
 }
 
+/// Parses `ID=VALUE`, where the value is JSON or else plain text. A value that starts like a JSON
+/// object or array must be valid, so that a typing error is not sent as text.
 fn parse_field(text: &str) -> Result<(String, Value), String> {
     let (id, value) = text.split_once('=').ok_or("expected ID=VALUE")?;
     match serde_json::from_str(value) {

@@ -80,6 +80,7 @@ impl fmt::Display for PackName {
     }
 }
 
+/// The text of each file, by its path in the pack.
 type Files = BTreeMap<String, String>;
 
 /// A pack whose signature is valid. Whether its signer is trusted is up to the caller.
@@ -111,7 +112,8 @@ impl Pack {
         }
 
         let signature = key.sign(&hash(&files));
-        // This applies the limits that the pack's users will meet.
+        // Decoding the result runs the checks of an installation, so a pack that fails them is
+        // never published.
         Self::decode(&encode(&files, &signature)?)
     }
 
@@ -156,6 +158,7 @@ impl Pack {
     }
 }
 
+/// Fails unless a pack may contain this path. Rejecting `/.` excludes hidden files and `..`.
 fn check_path(name: &str) -> Result<()> {
     let is_allowed = [MANIFEST, "README.md", "LICENSE"].contains(&name)
         || [(PARSERS_DIR, ".yml"), (RULES_DIR, ".yml"), (PLAYBOOKS_DIR, ".json")]
@@ -170,6 +173,8 @@ fn check_path(name: &str) -> Result<()> {
     Ok(())
 }
 
+/// Returns the digest that is signed. Each path and text is preceded by its length, so that
+/// different files cannot yield the same input.
 fn hash(files: &Files) -> [u8; 32] {
     let mut hasher = blake3::Hasher::new_derive_key(HASH_CONTEXT);
     for part in files.iter().flat_map(|(name, text)| [name, text]) {
@@ -192,7 +197,7 @@ fn encode(files: &Files, signature: &Signature) -> Result<Vec<u8>> {
 fn read_tar(tar: &[u8]) -> Result<Files> {
     let mut files = Files::new();
     for entry in tar::Archive::new(tar).entries()? {
-        // The crate's message quotes the bytes that it could not parse.
+        // The error of `tar` is dropped, because it quotes untrusted bytes.
         let mut entry = entry.ok().context("not a pack, or a damaged one")?;
         let name = String::from_utf8_lossy(&entry.path_bytes()).into_owned();
         let kind = entry.header().entry_type();
@@ -201,7 +206,8 @@ fn read_tar(tar: &[u8]) -> Result<Files> {
             continue;
         }
 
-        // Other programs would show a different content than the one that is verified.
+        // With links or duplicate paths, a user who unpacks the archive to review it could see
+        // other content than that which is verified here.
         if !kind.is_file() || files.contains_key(&name) || entry.read_to_string(&mut text).is_err()
         {
             bail!("{} appears twice, or is not a text file", visible(&name));

@@ -75,6 +75,7 @@ pub fn test(pack: &Pack, others: &ParserStore) -> Result<String> {
     ))
 }
 
+/// Fails if a playbook cannot be run, or if it has shell or SSH commands.
 fn check_playbook(text: &str) -> Result<(), String> {
     let report = response::check::check(text);
     let mut problems = report.problems.iter();

@@ -91,6 +91,7 @@ impl Index {
         } else {
             Self { format: FORMAT_VERSION, packs: Vec::new() }
         };
+        // Only a later version of this pack survives, and the search below then finds its name.
         index.packs.retain(|entry| entry.name != *name || entry.version > *version);
         if let Err(at) = index.packs.binary_search_by_key(&name, |entry| &entry.name) {
             index.packs.insert(at, pack.manifest.clone());

@@ -94,7 +94,8 @@ impl Installed {
 }
 
 fn select(store: &BackendArgs) -> Result<Backend> {
-    // Falling back to the local state would look like a change of the cluster.
+    // Fails if the local cluster is down. After a fallback to the local state, the user could
+    // believe that the cluster had changed.
     crate::runtime()?.block_on(store.try_select(None))
 }
 
@@ -158,7 +159,7 @@ fn install(
         write(&state_dir(dir), pack, origin, signer)
             .with_context(|| format!("{} was not installed", pack.manifest))
     };
-    // A cluster's documents are uploaded in this order, which is that of their names.
+    // Documents are uploaded in alphabetical order, so the pack's record precedes its content.
     println!("{}", with_documents(backend, &[PACKS, PARSERS, RULES], edit)?);
     publish_playbooks(backend, pack)
 }
@@ -169,6 +170,7 @@ fn write(dir: &Path, pack: &Pack, origin: Origin, trusted: Option<PublicKey>) ->
     let signer = pack.signer().to_string();
     let mut installed = Installed::open(Some(dir.into()))?;
     let old = installed.packs.remove(&name);
+    // Without `--signer`, only the signer of the installed version is trusted.
     let trusted = trusted.map(|key| key.to_string()).or_else(|| Some(old.as_ref()?.signer.clone()));
     let Some(trusted) = trusted else {
         bail!(

@@ -53,7 +53,9 @@ struct Outcome {
     rejected: Option<String>,
     /// The mismatch of each added parser, if none recognized the record.
     mismatches: BTreeMap<String, String>,
+    /// The fields of the event's schema.
     typed: BTreeMap<String, Value>,
+    /// The record's other fields.
     untyped: BTreeMap<String, Value>,
 }
 
@@ -128,6 +130,7 @@ fn mismatches(record: &str, options: &DecoderOptions) -> BTreeMap<String, String
     reasons.collect::<Option<_>>().unwrap_or_default()
 }
 
+/// Adds `value` to `fields`, turning nested objects into dotted names such as `user.name`.
 fn flatten(name: String, value: Value, fields: &mut BTreeMap<String, Value>) {
     match value {
         Value::Object(members) => {
@@ -145,6 +148,7 @@ impl Outcome {
         let mut outcome = Self { line: event.position.line, record, ..Self::default() };
 
         let windows = WindowValues::default();
+        // The untyped fields are left out of this view, because they are listed separately below.
         let bare = Event { extra: Vec::new(), ..event.clone() };
         let view = EventView::new(&bare, &windows, &[]);
         for (field, name) in

@@ -64,10 +64,12 @@ pub fn failures(parser: &Parser, parsers: &Parsers) -> Vec<String> {
     (1..).zip(parser.tests()).filter_map(run).collect()
 }
 
+/// Returns a string without its quotes, and any other value as JSON.
 fn plain(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }
 
+/// Decodes a test's record, and checks which parser read it and the fields of its last event.
 fn check(parser: &Parser, test: &ParserTest, options: &DecoderOptions) -> Result<(), String> {
     let record = plain(&test.record);
     let mut decoder = Decoder::new(SourceId::default(), options.clone());
@@ -76,7 +78,8 @@ fn check(parser: &Parser, test: &ParserTest, options: &DecoderOptions) -> Result
 
     let mut last = None;
     let mut reader = None;
-    // The closing bracket of an array is a record too, so the parser is noted at each event.
+    // `decoder.parser()` refers to the latest record, which at the end may be the closing bracket
+    // of a JSON array. The parser's name is therefore noted at each event.
     while let Some(batch) = decoder.next_event() {
         reader = decoder.parser().map(str::to_owned);
         last = Some(batch);

@@ -37,9 +37,10 @@ pub async fn run(args: &ExportArgs) -> Result<ExitCode> {
     let mut seen = HashSet::new();
     let mut is_complete = true;
     let bar = progress_bar(None, "{spinner} {msg}: {pos} records");
+    // This broadcast requests nothing from the members. It only yields a client for each.
     for (name, node) in cluster.broadcast(|node| async { Ok(node) }).await? {
         bar.set_message(name.clone());
-        // Most records are on several nodes.
+        // Most records are on several nodes, so their hashes are kept to write each only once.
         let write = |line: String| {
             if seen.insert(blake3::hash(line.as_bytes())) {
                 bar.inc(1);
@@ -48,6 +49,7 @@ pub async fn run(args: &ExportArgs) -> Result<ExitCode> {
             anyhow::Ok(())
         };
         match node?.export_subject(&subject, write).await {
+            // A node's failure leaves a gap, while a failure to write ends the export.
             Err(error) if error.is::<admin::Error>() => {
                 bar.suspend(|| eprintln!("watchfire: the data of {name} is missing: {error}"));
                 is_complete = false;

@@ -51,7 +51,8 @@ pub fn run(Arguments { rule, range, cluster }: &Arguments) -> Result<()> {
     output::print_backtest(cluster.output, &report)
 }
 
-/// The rules that only feed a correlation do not count.
+/// Loads the rules in a file or directory, without the built-in ones. Rules that a correlation
+/// refers to are left out of `ids`, so that only the correlation's hits are counted.
 fn from_files(path: &Path) -> Result<BacktestSubject> {
     let mut files = paths::yaml_files(&[path.to_owned()])?;
     files.retain(|(name, text)| !is_case_file(name, text));

@@ -69,6 +69,8 @@ pub fn read(file: &str, text: &str) -> Result<Vec<TestCase>> {
     read.with_context(|| file.to_owned())
 }
 
+/// One rule's entry in a case file: the cases on which it must fire, and those on which it must
+/// not.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct CaseEntry {
@@ -104,7 +106,8 @@ fn parse_cases(file: &str, text: &str) -> Result<Vec<TestCase>> {
     Ok(cases)
 }
 
-/// Turns a case into log lines, repeating the records that have `times`.
+/// Turns a case into log lines. A case is a record or a list of records, each a mapping or log
+/// text. `{times: 20, record: ...}` repeats one. Mappings without a time are one second apart.
 fn expand_item(item: &Value) -> Result<String> {
     let single = std::slice::from_ref(item);
     let mut text = String::new();
@@ -148,6 +151,7 @@ fn missing_time_field(record: &Map<String, Value>) -> Option<&'static str> {
     if !is_rejected_for_missing_time(record) {
         return None;
     }
+    // The field's name depends on the log format, so each is tried until the decoder finds a time.
     TIME_FIELDS.into_iter().find(|field| {
         let mut timed = record.clone();
         timed.insert((*field).to_owned(), START_TIME.into());

@@ -57,6 +57,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     let rule = library.find(&arguments.rule)?;
     let id = rule.id.to_owned();
     let title = rule.title.to_owned();
+    // If the rule is a correlation, these are the rules whose matches it counts.
     let counted = library.rules.correlated_rules(&id);
     let counted: Vec<_> = counted.map(|rule| (rule.id.to_owned(), rule.title.to_owned())).collect();
     let diagnosis = RuleDiagnoser::from_yaml(library.text(rule.file), &id);
@@ -152,6 +153,7 @@ fn print_mismatch(summary: &MatchSummary, mismatch: &Mismatch) {
     for reason in &explanation.because {
         println!("      {reason}");
     }
+    // Both the log source and the condition hold, which leaves a Sigma filter as the only cause.
     if explanation.because.is_empty() && explanation.source_holds {
         println!("      a filter that was loaded with the rules excludes the record");
     }

@@ -19,6 +19,7 @@ const MAX_TITLES: usize = 5;
 /// Maximum unsupported log sources that a warning names.
 const MAX_SOURCES: usize = 10;
 
+/// Marks the files that come from `rules add`, which are named `added:SOURCE/PATH`.
 const ADDED_PREFIX: &str = "added:";
 
 pub struct RuleLibrary {
@@ -27,6 +28,7 @@ pub struct RuleLibrary {
     pub disabled: BTreeSet<String>,
     /// IDs of the rules that an edit overrides.
     pub edited: BTreeSet<String>,
+    /// The name and YAML of each rule file that is not built in.
     files: Vec<(String, String)>,
     /// The built-in files that have an edited rule.
     edited_pack: Vec<(String, String)>,
@@ -42,6 +44,7 @@ impl RuleLibrary {
     /// Like [`Self::load`], but omits disabled rules. If there are only built-in rules, they are
     /// loaded lazily.
     pub fn load_enabled(rule_paths: &[PathBuf], built_in: bool, store: RuleStore) -> Result<Self> {
+        // A rule can be disabled only in a set that was loaded eagerly.
         let load = if store.off.is_empty() { RuleSet::load } else { RuleSet::load_eager };
         let library = Self::from_sources(rule_paths, built_in, store, load)?;
         Ok(Self { rules: library.rules.without(&library.disabled), ..library })
@@ -98,6 +101,8 @@ impl RuleLibrary {
         })
     }
 
+    /// Returns the YAML of a rule file, including any edits, or an empty string for an unknown
+    /// file.
     pub fn text(&self, file: &str) -> &str {
         let supplied = self.files.iter().chain(&self.edited_pack);
         let supplied = supplied.map(|(name, text)| (name.as_str(), text.as_str()));
@@ -152,6 +157,7 @@ pub fn load_rules(
     let library = RuleLibrary { rules: library.rules.with_parsers(parsers), ..library };
 
     let unread = library.rules.unsupported_sources();
+    // With added sources there is no warning. `rules add` has reported their unsupported rules.
     if !unread.is_empty() && !library.has_added() {
         let rules: usize = unread.iter().map(|(_, rules)| rules).sum();
         let first: Vec<&str> =

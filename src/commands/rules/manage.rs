@@ -77,7 +77,7 @@ pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<()> {
         bail!("source {name} already exists; reload it with `watchfire rules update {name}`");
     }
 
-    // A directory of that name was a valid source before the shortcut existed.
+    // An existing path named `sigmahq` takes precedence over the shortcut.
     let is_sigmahq = args.source == SIGMAHQ && !Path::new(SIGMAHQ).exists();
     let from = if is_sigmahq {
         std::env::var("WATCHFIRE_SIGMAHQ_URL").unwrap_or_else(|_| SIGMAHQ_URL.to_owned())
@@ -144,6 +144,7 @@ struct RuleText<'t> {
 /// The title and text of each rule, keyed by ID or, failing that, by title.
 type RuleTexts<'t> = BTreeMap<String, RuleText<'t>>;
 
+/// Splits a source's files into YAML documents, and reads the `title:` and `id:` lines of each.
 fn rule_texts(source: &RuleSource) -> RuleTexts<'_> {
     let documents = source.files.values().flat_map(|text| text.split("\n---"));
     let value = |document: &str, name: &str| {
@@ -172,6 +173,7 @@ pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<()> {
     let all: Vec<String> = store.sources.keys().cloned().collect();
     for name in all.iter().filter(|name| args.names.is_empty() || args.names.contains(name)) {
         let old = &store.sources[name];
+        // A source without an origin, such as a pack's rules, cannot be reloaded.
         if old.from.is_empty() {
             continue;
         }
@@ -239,7 +241,7 @@ pub fn remove(args: &RemoveArgs, state: Option<PathBuf>) -> Result<()> {
 pub fn remove_source(store: &mut RuleStore, name: &str) -> bool {
     let Some(removed) = store.sources.remove(name) else { return false };
     let own = rule_texts(&removed);
-    // A source may hold a copy of a built-in rule or of another source's rule.
+    // An edit stays if a built-in rule or another source's rule has the same ID.
     let is_elsewhere = |id: &str| {
         PACK.iter().any(|(_, text)| text.contains(&format!("\nid: {id}\n")))
             || store.sources.values().any(|source| rule_texts(source).contains_key(id))

@@ -19,11 +19,14 @@ struct FileSearch<'a> {
     search: &'a Search,
     options: DecoderOptions,
     tables: &'a ContextTables,
+    /// The start of the search, used to date records that could not be parsed.
     started: Timestamp,
     progress: &'a ProgressBar,
     found: Collector,
+    /// The logs that could not be read completely.
     missing: Vec<Gap>,
-    /// The matches that are not printed yet, if all are wanted.
+    /// With `--all`, the matches that are not printed yet. Otherwise `None`, and `found` keeps
+    /// them.
     pending: Option<Vec<StoredRow>>,
     /// Collects the pending matches, if they must be printed oldest first.
     sorter: Option<Sorter>,
@@ -35,6 +38,7 @@ impl FileSearch<'_> {
         let name = input.to_string();
         let mut source = ByteSource::open(input)?;
         let mut decoder = Decoder::new(SourceId(0), self.options.clone());
+        // Makes the decoder keep the records that it rejects, so that they can be searched too.
         decoder.note_records();
 
         let mut chunk = Vec::new();
@@ -101,6 +105,7 @@ impl FileSearch<'_> {
         printer.page(self.search.present(rows.into_iter(), census, &keep_context))
     }
 
+    /// Tests one event against the search, and records it if it matches.
     fn add(&mut self, source: &str, event: &Event, raw: &[u8]) {
         let goal = &self.search.goal;
         let windows = WindowValues::default();
@@ -113,7 +118,9 @@ impl FileSearch<'_> {
         let view = EventView::new(event, &windows, raw.as_bytes());
         let filter = &self.search.filter;
 
-        // These are the events that a node would parse, so both give the same hints.
+        // The census notes which of the query's fields occur, for hints about unknown fields. A
+        // node parses only the events whose match depends on such fields. Observing the same events
+        // here gives the same hints as a search of the archive.
         let census = &mut self.found.extension.census;
         let is_any_unseen = filter.event_fields().any(|field| !census.has_seen(field));
         if is_any_unseen && filter.needs_event_fields(&view) {
@@ -151,6 +158,7 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
     let local_state = BackendArgs { state: Some(None), cluster: None };
     let tables = crate::commands::context::fetch_tables(&local_state)?.current();
 
+    // The limit is 0 if the result is computed by commands such as `count`.
     let prints_all = arguments.all && search.goal.limit > 0;
     let sorter = (prints_all && search.goal.is_oldest_first).then(Sorter::new).transpose()?;
     let progress = progress_bar(None, "{spinner} {bytes} searched ({elapsed})");

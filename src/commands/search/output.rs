@@ -1,4 +1,7 @@
 //! Prints the results of searches and backtests. Totals and gaps go to standard error.
+//!
+//! A page holds a `table` of counts, `rows` with named `columns`, or plain `events`. A gap is a
+//! part of the data that could not be searched.
 
 use super::layout::{Layout, MAX_WIDTH};
 use crate::prompt::{Output, print, print_json};
@@ -28,6 +31,7 @@ pub struct Printer {
     /// The totals and gaps so far and, for JSON, the events.
     all: SearchResponse,
     printed: u64,
+    /// Whether anything has been printed, in which case later pages omit the header.
     has_header: bool,
     /// The first page of rows decides the widths of all.
     layout: Option<Layout>,
@@ -38,6 +42,7 @@ impl Printer {
         Self { format, all: SearchResponse::default(), printed: 0, has_header: false, layout: None }
     }
 
+    /// Prints a page and adds up its totals. JSON is one document, so it is held until `finish`.
     pub fn page(&mut self, mut page: SearchResponse) -> Result<()> {
         self.printed += page.events.len() as u64;
         if self.format != Format::Json {
@@ -133,6 +138,7 @@ struct TableLine {
 }
 
 fn format_table(table: &Table) -> String {
+    // A `count` without `by` prints only the number.
     if let ([], [(_, count)]) = (&table.fields[..], &table.rows[..]) {
         return format!("{count}\n");
     }

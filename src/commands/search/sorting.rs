@@ -6,12 +6,14 @@ use search::StoredRow;
 use std::fs::File;
 use std::io::{BufWriter, Read as _, Seek as _, SeekFrom, Write as _};
 
+/// The format version with which `codec` tags each row.
 const FORMAT: u8 = 1;
 const ROWS_PER_BATCH: usize = 1_000;
 const WRITE_ERROR: &str =
     "cannot write the temporary file for sorting; set TMPDIR to a larger disk";
 
-/// A row's place in the file. Rows of the same time keep their order.
+/// A row's place in the file. Locations sort by time and then by offset, so rows of the same time
+/// keep their order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Location {
     time: Timestamp,

@@ -1,4 +1,8 @@
 //! Commands that run many seeds: `run`, `explore` and `mutants`.
+//!
+//! A campaign holds the results of all seeds of one experiment, and a world is the environment that
+//! they run in. Simulated times are in microseconds. With `output.beside`, a node has started this
+//! process as a background job, and reads its output as JSON lines.
 
 use super::{ExploreArgs, MutantsArgs, Output, Run, background, load_experiment, real, single_run};
 use crate::prompt::progress_bar;
@@ -183,15 +187,18 @@ fn runs_to_report(campaign: &Campaign) -> impl Iterator<Item = &SeedRun> {
     failures.chain(campaign.examples.values()).map(|run| &**run)
 }
 
+/// Writes the reports of a campaign, and returns their paths.
 fn write(experiment: &Experiment, campaign: &Campaign, output: &Output) -> Result<Vec<PathBuf>> {
     let mut written = Vec::new();
     for run in runs_to_report(campaign) {
+        // The control is the same plan without faults, which the report compares the run with.
         let control = SeedRun::execute(&run.plan.control(), experiment);
         written.extend(write_one(experiment, run, Some(&control), output)?);
     }
     Ok(written)
 }
 
+/// Writes the files that the experiment requests for one run, and returns their paths.
 pub fn write_one(
     experiment: &Experiment,
     run: &SeedRun,
@@ -219,6 +226,7 @@ pub fn write_one(
             let lines = entries.map(|entry| single_run::format_entry(&run.plan, entry) + "\n");
             write(".trace", lines.collect())?;
         }
+        // Runs with real processes are not deterministic, so they cannot be shrunk.
         if on_fail.contains(&OnFail::Shrink)
             && run.plan.world != WorldKind::Processes
             && let Some(small) = shrink::shrink(&run.plan, experiment, MAX_SHRINK_RUNS)
@@ -376,6 +384,7 @@ fn print_coverage(experiment: &Experiment, campaign: &Campaign) {
 
 const MAX_SHRINK_RUNS: u64 = 300;
 
+/// Turns on each mutant, a deliberate bug, in turn, and runs seeds until an invariant catches it.
 pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
     if !mutants::COMPILED {
         bail!("this build has no mutants: build it with `--features mutants`");

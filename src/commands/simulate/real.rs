@@ -66,6 +66,7 @@ pub fn run(
     for seed in (seeds.from..).take(usize::try_from(seeds.count).unwrap_or(usize::MAX)) {
         let plan = expand(experiment, seed);
         let result = match run_plan(&plan, older.clone(), arguments.keep, &stop, &limits) {
+            // An interruption still ends with a summary, unless the user stopped the first seed.
             Err(Error::Interrupted) if campaign.seeds > 0 || limits.reached_limit().is_some() => {
                 break;
             }
@@ -123,6 +124,7 @@ fn print_harness_stats(stats: &HarnessStats, runs: u64, elapsed: Duration) {
     }
 }
 
+/// Runs a report's plan again, for `replay`. `older` is the binary given with `--upgrade-from`.
 pub fn again(plan: &Plan, experiment: &Experiment, older: Option<PathBuf>) -> Result<SeedRun> {
     let older = older.as_deref().map(resolve_program).transpose()?;
     let unlimited = StopLimits {
@@ -134,6 +136,7 @@ pub fn again(plan: &Plan, experiment: &Experiment, older: Option<PathBuf>) -> Re
     Ok(check_run(plan, experiment, result, &mut HarnessStats::default()))
 }
 
+/// Returns a flag that a background thread sets on Ctrl-C or SIGTERM.
 fn interrupt_flag() -> Arc<AtomicBool> {
     let stop = Arc::new(AtomicBool::new(false));
     let flag = Arc::clone(&stop);
@@ -182,6 +185,7 @@ fn run_plan(
     result
 }
 
+/// Adds a run's timings and power cuts to `stats`, and checks its invariants.
 fn check_run(
     plan: &Plan,
     experiment: &Experiment,
@@ -253,6 +257,7 @@ pub fn probe(json: bool) -> Result<RunVerdict> {
     Ok(RunVerdict::Pass)
 }
 
+/// Returns the error of `shrink` for a run with real nodes.
 pub fn no_shrinking() -> Result<RunVerdict> {
     bail!(
         "runs with real nodes are not deterministic and cannot be shrunk. Run the report's seed \

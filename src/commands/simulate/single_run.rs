@@ -1,4 +1,6 @@
 //! Commands that work on a single run: `replay` and `shrink`.
+//!
+//! Times are in microseconds since the start of the run. A trace is a hash of a run's events.
 
 use super::{ReplayArgs, ShrinkArgs, background, multi_seed, real};
 use anyhow::{Context, Result, bail};
@@ -45,6 +47,7 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
     let broken = run.first_violation();
     let until = arguments.until.or(violation_time(&run));
     let until = until.unwrap_or(file.plan.end()).min(file.plan.end());
+    // The run above went on to its end, so the nodes' states at `until` need a second run.
     let states = match file.plan.world {
         WorldKind::InProcess => {
             in_process::states(&file.plan, until).map_err(anyhow::Error::msg)?
@@ -146,6 +149,7 @@ pub fn format_entry(plan: &Plan, entry: &JournalEntry) -> String {
     format!("{:12.6} s  {actor:10} {detail}", entry.at as f64 / 1e6)
 }
 
+/// Prints the last entries. With `--step`, waits for Enter after each, until the input ends.
 fn show(plan: &Plan, entries: &[JournalEntry], until: u64, arguments: &ReplayArgs) {
     let first = entries.len().saturating_sub(arguments.last);
     println!("\nthe last events before {:.6} s:", until as f64 / 1e6);

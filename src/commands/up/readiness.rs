@@ -15,8 +15,9 @@ use tokio::process::Child;
 /// Time allowed for all nodes to become members.
 const READY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Time for which a working cluster must lack a node with an ID before that node counts as removed.
-/// A node that was interrupted during its first start requests admission every second.
+/// Time for which a working cluster must lack a node from an earlier run before that node counts as
+/// removed. It leaves time for a node that was interrupted during its first start, which has an ID
+/// but is no member yet, and requests admission every second.
 const REMOVED_AFTER: Duration = Duration::from_secs(4);
 
 /// Time after which the reason for a delay is printed. A start takes a few seconds.
@@ -183,7 +184,8 @@ fn has_joined(status: &NodeStatus, nodes: &[PlannedNode]) -> bool {
     status.durable && is_admitted && new.all(is_in_place)
 }
 
-/// Marks the nodes whose process has exited. Fails if that leaves no cluster.
+/// Marks the nodes whose process has exited. Fails if all have, or if any node of a new cluster
+/// has.
 fn mark_exited(
     directory: &Path,
     is_fresh: bool,

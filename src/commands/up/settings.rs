@@ -70,13 +70,15 @@ fn get(table: &Table, key: &str) -> Option<Value> {
 fn merge(existing: &str, previous: Option<&Table>, desired: &Table) -> (String, Vec<String>) {
     let mut text = existing.to_owned();
     let mut replaced = Vec::new();
-    // The node reports a syntax error with its position.
+    // An invalid file is left alone, because the node reports the error with its position.
     let Ok(current) = existing.parse::<Table>() else { return (text, replaced) };
 
     for key in KEYS {
         let Some(new) = get(desired, key) else { continue };
         let old = get(&current, key);
         let before = previous.and_then(|table| get(table, key));
+        // `old` is the file's value, and `before` the one from the previous run's options. If the
+        // options have not changed, any difference is the user's edit, and it stays.
         if old.as_ref() == Some(&new) || before.as_ref() == Some(&new) {
             continue;
         }

@@ -37,6 +37,7 @@ pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
     let uses = column_uses(&names);
     let time = uses.iter().position(|hint| *hint == ColumnHint::Time);
     if let Some(time) = time {
+        // Decides from the rows whether a date such as `05/12/2026` starts with the day.
         table.infer_date_order(time, &bytes[start..], true);
     }
     let label = names.iter().position(|name| name == label);
@@ -64,6 +65,7 @@ pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
             let value = if Some(index) == label {
                 cell
             } else if Some(index) == time && !table::is_absent(&cell) {
+                // Times become Unix seconds. One without a zone has the offset 0, which is UTC.
                 match table.time(&cell, 0) {
                     Ok(time) => time.secs_f64().to_string().into(),
                     Err(error) => {
@@ -151,6 +153,7 @@ pub fn events(table: &TableFile, path: &Path) -> Result<Vec<Arc<EventBatch>>> {
     if let Some(bad) = decoder.quarantine().records.first() {
         bail!("{}: line {}: {}", path.display(), bad.position.line, bad.reason);
     }
+    // Scores are matched with labels by position, so each event must come from its row's line.
     let lines = batches.iter().flat_map(|batch| &batch.events).map(|event| event.position.line);
     let rows = (0..table.sheet.len()).map(|row| table.sheet.line(row));
     if let Some((_, row)) = lines.clone().zip(rows).find(|(event, row)| event != row) {

@@ -52,6 +52,7 @@ pub fn summary(evaluation: &Evaluation) -> Result<String, std::fmt::Error> {
         "TPR"
     )?;
 
+    // Blanks as wide as the header's `budget RATE:`.
     let pad = " ".repeat(evaluation.budget.to_string().len() + 8);
     for scorer in evaluation.scorers.iter().chain(&evaluation.baselines) {
         let (low, high) = Confusion::wilson(scorer.confusion.false_alarms, scorer.confusion.benign);
@@ -95,6 +96,7 @@ pub fn summary(evaluation: &Evaluation) -> Result<String, std::fmt::Error> {
     Ok(out)
 }
 
+/// Formats the result of `--reasons`, which checks the explanations of flagged rows.
 pub fn reasons(measured: &Faithfulness) -> Result<String, std::fmt::Error> {
     let mut out = String::new();
     writeln!(out, "explanations of {} flagged rows:", measured.rows)?;
@@ -114,6 +116,8 @@ pub fn reasons(measured: &Faithfulness) -> Result<String, std::fmt::Error> {
     Ok(out)
 }
 
+/// Says how many detected attacks were classified correctly. For each row, `names` has the
+/// predicted label if the row was flagged, and `labels` the true one.
 pub fn classification_summary(
     names: &[Option<ClassProbability>],
     labels: &[&str],
