@@ -56,14 +56,15 @@ pub(super) fn open(
     Ok(archive)
 }
 
-/// Makes searches name the records that the node received before an upgrade or a change of its
-/// configuration gave it an archive.
+/// Records a late start if the node analyzed records before it had an archive, as after an upgrade
+/// or a change of its configuration. Searches then report that those records are missing.
 fn check_first_start(archive: &Archive, dir: &Path, store: &Store) -> store::Result<()> {
     let view = store.view()?;
     if !archive.is_enabled() || view.checkpoint(HAS_STARTED)?.is_some() {
         return Ok(());
     }
 
+    // The ledger lists the sources that this node has analyzed.
     let is_late = !dir.exists() && !view.ledger_sources()?.is_empty();
     if is_late && let Err(error) = archive.record_late_start() {
         // A failure of the archive never stops a node.
@@ -85,7 +86,8 @@ fn members(log: &ControlLog) -> Vec<Member> {
     log.nodes().members().values().map(member).collect()
 }
 
-/// Analyzes deferred records. The reference is weak, because the data path owns the actors.
+/// Analyzes the records that were archived without analysis under overload. The reference is weak,
+/// because the data path owns the archive's actors, which hold this value.
 pub(super) struct DeferredAnalysis(pub Weak<DataPath>);
 
 impl Analyzer for DeferredAnalysis {
@@ -97,6 +99,7 @@ impl Analyzer for DeferredAnalysis {
     ) -> BoxFuture<'a, Result<(), String>> {
         Box::pin(async move {
             let data = self.0.upgrade().ok_or("this node is shutting down")?;
+            // An empty name means that the records were sent without a site.
             let site = Some(site).filter(|site| !site.is_empty());
             data.analyze(site, stream, Durability::Region, batches)
                 .await

@@ -24,13 +24,15 @@ const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
 /// The time a seed has to report whether it belongs to a cluster.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// Returns a new node's ID. With `bootstrap`, that is the first ID, unless a seed already belongs
+/// to a cluster. Otherwise the seeds' leader assigns one, which is retried until `JOIN_TIMEOUT`.
 pub(super) async fn obtain_id(
     config: &NodeConfig,
     address: &str,
     bootstrap: bool,
     transport: &Arc<Transport>,
 ) -> Result<u64, Error> {
-    // All nodes may share one seed list, and this node is not serving yet.
+    // The seed list may be the same on all nodes, and so include this one, which cannot answer yet.
     let others: Vec<String> =
         config.seeds.iter().filter(|seed| *seed != address).cloned().collect();
     if bootstrap {

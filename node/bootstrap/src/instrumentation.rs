@@ -22,6 +22,7 @@ pub trait Instrumentation: Send + Sync {
         Arc::new(NoopObserver)
     }
 
+    /// Returns the switches through which faults are injected inside the actors.
     fn fault_points(&self) -> Arc<dyn Buggify> {
         Arc::new(NoFaults)
     }

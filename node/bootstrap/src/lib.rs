@@ -129,6 +129,7 @@ pub enum Error {
 pub enum StartMode {
     /// Resumes its membership, or joins through its seeds.
     Join,
+    /// Creates a new cluster with this node as its first member.
     Bootstrap,
     /// Resumes from a copy of its directory, accepting that lost voters may have had newer state.
     Restore,
@@ -176,7 +177,8 @@ impl RunningNode {
         self.incidents.get()
     }
 
-    /// Waits until the node is a full member, and then clears its directory's copy flag.
+    /// Waits until the node is a full member. Its directory is then no longer marked as a restored
+    /// copy, so the next start is an ordinary one.
     pub async fn wait_admitted(&self, config: &NodeConfig) -> Result<(), Error> {
         self.member.wait_admitted().await;
         Ok(cluster_files::store_identity(config, &self.identity, false)?)
@@ -223,7 +225,8 @@ pub fn start<'a>(
         let (storage, findings) = open_storage(config, fatal.clone())?;
         vault.save().map_err(cluster_files::Error::from)?;
         let storage = mark_restored(storage, mode, stored.as_ref());
-        // Opening can be slow. Do it before the node can be elected, so it never leads idly.
+        // Opening can be slow. Doing it before Raft starts keeps the node from being elected leader
+        // while it cannot work yet.
         let events = pipeline::open_event_store(config)?;
 
         let transport = build_transport(config, credentials);
@@ -284,6 +287,7 @@ pub fn start<'a>(
     }))
 }
 
+/// Returns the clock by which leases expire: the time since boot, or a simulation's virtual time.
 fn lease_clock(platform: &Platform) -> Arc<dyn Clock> {
     match platform {
         Platform::Host => Arc::new(BootClock::start()),
@@ -309,6 +313,8 @@ impl Subsystems {
         Self { data: Arc::default(), rollout: Arc::default(), registry, progress }
     }
 
+    /// Completes a tenant's `RunningNode` with its API and ingest gateway, once its member has
+    /// started.
     fn assemble(
         self,
         config: &NodeConfig,
@@ -376,7 +382,9 @@ async fn bind_listener(config: &NodeConfig) -> Result<(PeerListener, String), Er
     Ok((listener, address))
 }
 
-/// Marks the storage as restored if the node starts from a copy of its directory.
+/// Marks the storage as restored if the node starts from a copy of its directory, as the flag in
+/// `stored` tells. A copy may have forgotten votes, so the node waits for the other voters unless
+/// `StartMode::Restore` declares the missing ones lost.
 fn mark_restored(
     storage: ConsensusStorage,
     mode: StartMode,
@@ -410,7 +418,8 @@ fn api_state(
     state
 }
 
-/// Determines the node's identity for this incarnation, and stores it unless bootstrapping.
+/// Determines the node's identity for this incarnation, which is the number of this start, and
+/// stores it unless bootstrapping. `stored` also tells whether the directory is a copy.
 async fn next_identity(
     config: &NodeConfig,
     mode: StartMode,
@@ -423,7 +432,8 @@ async fn next_identity(
     let (mut identity, is_copy) = match stored {
         Some((identity, is_copy)) => (identity, is_copy || mode == StartMode::Restore),
         None => {
-            // Nodes that start together probe each other, so none may leave the others waiting.
+            // New nodes that start together contact each other as seeds. Rejecting connections
+            // while this one has no ID spares the others a timeout.
             let id = tokio::select! {
                 id = first_start::obtain_id(config, address, bootstrap, transport) => id?,
                 never = listener.reject_all() => match never {},
@@ -461,6 +471,7 @@ fn open_storage(
         other => other.into(),
     })?;
 
+    // On an edge node, the findings also form the queue of what is to be reported to the cluster.
     let (limits, retention) = match config.uplink {
         Some(_) => (uplink::QUEUE_LIMITS, uplink::RETENTION),
         None => (Default::default(), config.retention()),

@@ -1,4 +1,7 @@
 //! Wires up a cluster node's detection pipeline and services.
+//!
+//! Services add themselves to `running.registry` to receive requests, and to `running.monitor` to
+//! report metrics and warnings.
 
 mod planning;
 mod protection;
@@ -68,6 +71,8 @@ pub(super) fn open_event_store(config: &NodeConfig) -> Result<Arc<Store>, Error>
     Ok(Arc::new(store))
 }
 
+/// Returns the inputs for estimating the node's capacity. `shard_count(0)` is the number of CPUs,
+/// up to the limit on shards.
 fn capacity(config: &NodeConfig) -> NodeCapacity {
     NodeCapacity {
         cores: shard_count(0) as u32,
@@ -76,6 +81,7 @@ fn capacity(config: &NodeConfig) -> NodeCapacity {
     }
 }
 
+/// Loads the models that the node last trained itself. It uses them only if it `learns`.
 fn load_models(store: &Store, learns: bool) -> Result<ModelHost, Error> {
     let trained = recorder::latest_bundle(store)?.map(Arc::new);
     let models =
@@ -174,8 +180,11 @@ pub(super) fn prepare(
     let shared = SharedServices::open(config, running, &view, &rules, &models, &clock)?;
     let planning = planning::services(config, running, &shared, &clock);
 
+    // These services have their configuration in cluster documents, which the rollout distributes.
     let owners = vec![shared.notifier.clone() as _, shared.responses.clone() as _];
     let rollout = rollout_deps(config, running, &models, &rules, owners, &clock);
+    // The observers of verdicts: shadow scoring with a candidate bundle, sampling for retraining,
+    // inspection requests, and a chaos experiment's probe.
     let shadowing = running.rollout.init(rollout);
     let sampler = if learns { shared.retraining.clone() as _ } else { Arc::new(NoopObserver) as _ };
     let sources = SourceNames::default();
@@ -316,7 +325,8 @@ fn init_admin(
     running.registry.register(&running.traces);
 }
 
-/// Returns the services of the `edge` branch: archive, API, notifications, listeners and responses.
+/// Returns the services of the supervision tree's `edge` branch, in the order of `EDGE`. The groups
+/// `channels` and `runs` start empty, and get an actor for each channel or playbook run.
 fn edge_services(
     config: &NodeConfig,
     running: &RunningNode,
@@ -407,6 +417,7 @@ fn source_monitor(
     sources
 }
 
+/// Registers the node's core subsystems with the monitor, and returns the health checker.
 fn health(
     config: &NodeConfig,
     running: &RunningNode,

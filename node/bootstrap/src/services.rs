@@ -14,13 +14,15 @@ use serde::Serialize;
 const COORDINATOR_CREDITS: usize = 64;
 
 /// Returns the `consensus` service, and the children of the `cluster` branch in order, except the
-/// data path's. `local` starts with feedback.
+/// data path's. `local` holds the last four: feedback, health, followed logs and incidents.
 pub(super) fn services(running: &RunningNode, local: [Service; 4]) -> (Service, Vec<Service>) {
     let RunningNode { member, rollout, actor_admin, .. } = running;
+    // The member's last service is a coordinator without a mailbox. The actor below replaces it.
     let [consensus, listener, membership, replication, _without_mailbox] =
         member.services().map(service);
     if member.tenant().is_some() {
-        // The default tenant runs these for all.
+        // The default tenant runs Raft, the listener, membership and the coordinator for all
+        // tenants. Idle actors take their places in the trees of the others.
         let own = [
             idle("listener"),
             idle("membership"),
@@ -36,6 +38,7 @@ pub(super) fn services(running: &RunningNode, local: [Service; 4]) -> (Service, 
     let coordinator =
         Service::actor("coordinator", &Inbox::new(), move |_| Coordinator(coordinator()));
     let view = member.reader();
+    // The listener has no mailbox, so its accepted connections are reported as its messages.
     let accepted = read(&view, |view| {
         let sent = view.listener_stats().map_or(0, |stats| stats.accepted);
         MailboxMetrics { sent, ..MailboxMetrics::default() }

@@ -216,7 +216,8 @@ impl TenantHost {
             files::remove_dir(&config.archive_dir())?;
             files::remove_dir(&config.data)
         };
-        // A blocking task may still be writing, so the next tick checks again.
+        // Deleting can fail while a blocking task of the tenant is still writing. The name then
+        // stays out of `deleted`, so the next tick tries again.
         match spawn_blocking(delete).await {
             Ok(Err(error)) => tracing::debug!(tenant = &*name, %error, "cannot delete files yet"),
             _ => _ = lock(&self.deleted).insert(name),
@@ -259,7 +260,8 @@ impl Reporter for TenantHost {
             }));
         }
 
-        // Other warnings can name a tenant's hosts, which not every role of the provider may see.
+        // Only losses of data are passed on. A tenant's other warnings can name its hosts, which
+        // not every role of the default tenant may see.
         let monitors = lock(&self.monitors).clone();
         for (tenant, monitor) in monitors {
             monitor.poll();
@@ -290,6 +292,7 @@ impl Reporter for TenantHost {
     }
 }
 
+/// A timer message that counts modulo `TICKS_PER_SAVE`. The usage is saved at 0.
 struct Tick(u32);
 
 #[derive(Clone, Serialize)]

@@ -208,7 +208,8 @@ impl ApiConfig {
     }
 }
 
-/// Derives the API's port from a node's peer address. Port 0, meaning any free port, stays 0.
+/// Derives the API's port from a node's peer address. Port 0, meaning any free port, stays 0. Near
+/// the end of the port range, the offset is subtracted instead.
 fn default_api_port(peer_address: &str) -> u16 {
     let peer_port = peer_address.rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok());
     match peer_port {

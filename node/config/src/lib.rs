@@ -390,7 +390,8 @@ impl NodeConfig {
         Ok(())
     }
 
-    /// Applies `[retention]`, which takes precedence over the keys that preceded it.
+    /// Makes `[retention]` agree with `retention_days` under `[threats]` and `[archive]`, which set
+    /// the same periods. A value in `[retention]` wins.
     fn merge_retention(&mut self) {
         let Self { retention, findings, archive, .. } = self;
         findings.retention_days = *retention.findings_days.get_or_insert(findings.retention_days);
@@ -411,6 +412,7 @@ impl NodeConfig {
 
     /// Returns the simulated one-way latency to other regions.
     pub const fn one_way_delay(&self) -> Duration {
+        // Half of the round trip, converted from milliseconds.
         Duration::from_micros(self.wan_ms * 500)
     }
 }

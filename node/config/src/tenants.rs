@@ -71,6 +71,7 @@ impl NodeConfig {
         let TenantConfig { shards, content_mb, logs, syslog, netflow, nats, kafka, s3 } =
             self.tenants.get(name).cloned().unwrap_or_default();
         let data = self.data.join(TENANTS_DIR).join(name);
+        // Only the quota stays in the tenant's section, where `content_quota` looks for it.
         let tenants = [(name.to_owned(), TenantConfig { content_mb, ..Default::default() })].into();
         let mut own =
             Self { data, logs, syslog, netflow, nats, kafka, s3, tenants, ..self.clone() };
@@ -86,6 +87,7 @@ impl NodeConfig {
         detection.output = None;
         detection.shards = shards.unwrap_or(DEFAULT_SHARDS);
 
+        // The tenant keeps the entries named `TENANT/KEY`, without that prefix.
         own.api.timezones.clear();
         own.api.timezones.extend(self.api.timezones.iter().filter_map(|(key, zone)| {
             Some((key.strip_prefix(name)?.strip_prefix('/')?.to_owned(), zone.clone()))

@@ -128,6 +128,7 @@ pub async fn run(config: &BenchConfig) -> Result<BenchReport, Error> {
     Ok(report)
 }
 
+/// Generates a Zeek `conn.log` without label columns.
 fn generate_log(config: &BenchConfig) -> Result<Vec<u8>, Error> {
     let mut log = Vec::new();
     let mut writer = ZeekTsv::new(ZeekLog::Conn, false);
@@ -141,6 +142,7 @@ fn generate_log(config: &BenchConfig) -> Result<Vec<u8>, Error> {
     Ok(log)
 }
 
+/// Decodes the log into numbered, full batches. A final partial batch is left out.
 fn batches(log: &[u8]) -> impl Iterator<Item = EventBatch> + '_ {
     let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
     let mut chunks = log.chunks(128 << 10);
@@ -191,6 +193,7 @@ impl StageTimer {
     }
 }
 
+/// Runs the stages of detection in turn on this thread, and reports the time that each takes.
 fn time_stages(log: &[u8], rules: &RuleSet, bundle: &Arc<Bundle>, report: &mut BenchReport) {
     let clock = SystemClock::start();
     let mut decode = StageTimer::new("decode");
@@ -233,7 +236,8 @@ fn time_stages(log: &[u8], rules: &RuleSet, bundle: &Arc<Bundle>, report: &mut B
 }
 
 /// Measures the same work without actors. This thread decodes batches and feeds one engine thread
-/// per shard; verdicts are aggregated in order behind a lock.
+/// per shard; verdicts are aggregated in order behind a lock. Returns the events per wall-clock
+/// second and per CPU second.
 fn run_direct(log: &[u8], rules: &Arc<RuleSet>, bundle: &Arc<Bundle>, shards: usize) -> (f64, f64) {
     let clock = SystemClock::start();
     let cpu = usage::cpu_time();

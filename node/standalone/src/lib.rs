@@ -3,6 +3,8 @@
 //!
 //! The actors are in `pipeline`, and rendering is in `report`. Start with [`run`], which takes a
 //! [`RunRequest`].
+//!
+//! A follower is a run with `follow` set. It reads growing logs, and can resume from its store.
 
 mod adapters;
 pub mod bench;
@@ -56,7 +58,8 @@ use tokio::sync::{oneshot, watch};
 /// rest is for the ensemble's tick and scheduling delays.
 pub const LIVE_STALL_TIMEOUT: Duration = Duration::from_millis(60);
 
-/// The longest a detector may stall on finite input. A busy machine must not cost a file its votes.
+/// The longest a detector may stall on finite input. It is generous, so that a busy machine does
+/// not cause a file's events to be judged without that detector.
 pub const FILE_STALL_TIMEOUT: Duration = Duration::from_secs(2);
 
 #[derive(Debug, thiserror::Error)]
@@ -120,6 +123,7 @@ pub struct RunRequest {
     pub losses: Losses,
     /// Fault injection; [`NoFaults`] in production.
     pub buggify: Arc<dyn Buggify>,
+    /// Overrides `LIVE_STALL_TIMEOUT` and `FILE_STALL_TIMEOUT`.
     pub stall_timeout: Option<Duration>,
 }
 
@@ -201,6 +205,7 @@ pub async fn run(
     }
 
     let mut output = open_output(&request, store.as_deref())?;
+    // This prefix separates the ledger entries of repeated runs over the same files.
     let run = (!request.follow).then(|| format!("run {}/", started.micros()));
     // A follower streams its findings. Any other run writes them at its end.
     let stream = output.take_if(|_| request.follow);
@@ -286,7 +291,8 @@ fn finish_store(
 ) -> Result<incidents::IncidentList, Error> {
     request.losses.raise_to(Loss::FindingEvidenceEvicted, store.evicted());
 
-    // A later `--follow` must not skip the events that this run has left out.
+    // With a limited period, no positions are saved, because a later `--follow` would then skip the
+    // events that this run has left out.
     let is_whole = request.period == TimeRange::ALL;
     let ends = sources.iter_mut().filter_map(|input| input.end.take());
     let checkpoints = ends.filter(|_| is_whole).collect();
@@ -298,7 +304,7 @@ fn finish_store(
 #[derive(Default)]
 struct ResumedState {
     findings: Vec<Finding>,
-    /// `None` unless the run can itself be resumed.
+    /// The recent activity of hosts and accounts. `None` unless the run can itself be resumed.
     windows: Option<Arc<[StateEntry]>>,
 }
 
@@ -342,6 +348,7 @@ async fn init_models(
     bundle_store: &Bundles,
 ) -> Result<(ModelHost, Arc<[Label]>), Error> {
     let store = bundle_store.0.as_deref();
+    // Only a follower continues with the models of an earlier run.
     let stored_bundle = match (&request.bundle, store) {
         (None, Some(store)) if request.follow => recorder::latest_bundle(store)?.map(Arc::new),
         _ => None,
@@ -364,6 +371,7 @@ async fn init_models(
         _ => ModelHost::new(first),
     };
     models.set_trained(stored_bundle);
+    // Activity that analysts have labelled as benign joins the baselines of its host or account.
     models.release_windows(labels.iter());
     Ok((models, labels))
 }
@@ -458,6 +466,8 @@ fn pipeline_deps(
 /// The most shards. More would only wait for the single reader and aggregator threads.
 const MAX_SHARDS: usize = 16;
 
+// All batches that can be in flight must fit among those that may wait for an earlier batch.
+// Otherwise a merely slow shard's batch would be abandoned as lost.
 const _: () = assert!(
     MAX_SHARDS * SHARD_CREDITS * MAX_JOINED_BATCHES * FINITE_JOIN_FACTOR < MAX_PENDING_BATCHES
 );

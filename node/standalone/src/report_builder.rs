@@ -144,6 +144,8 @@ fn group_incidents(
     escalations.background_severity = request.background_severity;
 
     let group = |findings: &[Finding]| group_with(findings, filings, &escalations);
+    // Each of the run's groups is divided by the stored incident of its findings, and the parts
+    // with the same incident ID are then combined.
     let mut members = BTreeMap::<Option<IncidentId>, IncidentParts>::new();
     for (rank, whole) in group(findings).into_iter().enumerate() {
         // A finding that is not stored follows the first one of its group that is.
@@ -182,6 +184,7 @@ fn forecast_totals(counts: &BTreeMap<(i64, CounterKind), u64>) -> Vec<Outlook> {
     let mut history = History::default();
     for ((hour, counted), count) in counts {
         let mut counts = HourCounts { hour: *hour, ..HourCounts::default() };
+        // Only totals are forecast, so the source needs no name.
         counts.add("", *counted, *count);
         history.add(&counts);
     }
@@ -251,6 +254,7 @@ fn suppression_report(tally: &Tally, exceptions: &Exceptions) -> SuppressionRepo
     SuppressionReport { verdicts: tally.hidden_verdicts, by: by.collect() }
 }
 
+/// Converts the tally's buckets, of which bucket `n` starts `n * seconds` after the Unix epoch.
 fn timeline(tally: &Tally) -> Vec<TimelineBucket> {
     let seconds = tally.timeline.seconds.max(1);
     let buckets = tally.timeline.stretches.iter().map(|(&number, bucket)| TimelineBucket {
@@ -262,6 +266,8 @@ fn timeline(tally: &Tally) -> Vec<TimelineBucket> {
     buckets.collect()
 }
 
+/// Returns the score distribution of each detector and of the ensemble, per event class. A class
+/// without models gets a threshold of 0.
 fn histograms(tally: &Tally, bundle: Option<&Bundle>, budget: &Budget) -> Vec<Histogram> {
     let histograms = tally.scores().map(|(class, detector, bins)| {
         let models = bundle.and_then(|bundle| bundle.classes.get(&class));
@@ -292,6 +298,7 @@ fn bundle_report(bundle: &Bundle, budget: &Budget) -> BundleReport {
     }
 }
 
+/// Returns the results for each ground-truth label, if the logs had such labels.
 fn labelled(tally: &Tally) -> Option<BTreeMap<domain::Text, LabelReport>> {
     if tally.labels.is_empty() {
         return None;

@@ -26,7 +26,7 @@ pub(super) fn services(
     let deadlines = DeadlineWatch::new(targets, incidents.clone(), notifier.clone(), clock.clone());
     running.monitor.register_weak(&deadlines);
 
-    // The capacity of the nodes is the provider's concern.
+    // Only the default tenant, whose `tenant()` is `None`, plans the capacity of the shared nodes.
     if running.member.tenant().is_some() {
         return PlanningServices { deadlines: deadlines.service(), capacity: idle("capacity") };
     }

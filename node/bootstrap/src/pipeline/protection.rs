@@ -55,7 +55,7 @@ pub(super) fn services(
     running.registry.register(&vault);
     running.registry.register(&privacy);
 
-    // The default tenant's actor migrates the files of all.
+    // The default tenant's actor encrypts the files of all tenants, so the others get an idle one.
     let is_default = running.member.tenant().is_none();
     ProtectionServices {
         vault: if is_default { vault.service() } else { idle("vault") },

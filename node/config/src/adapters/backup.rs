@@ -129,6 +129,7 @@ pub fn create(config: &Path, to: &Path) -> Result<BackupManifest, Error> {
     }
 
     let all = list_files(&config.data)?;
+    // The locks prove that the node is stopped, and keep it from starting during the copy.
     let _locked = lock_databases(&config.data, &all)?;
     let mut files = BTreeMap::new();
     for file in all {
@@ -176,6 +177,7 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
     let data = from.join(DATA_DIR);
     for (file, hash) in &manifest.files {
         let source = data.join(file);
+        // An absolute path or `..` in the manifest could write outside the data directory.
         if !file.components().all(|part| matches!(part, Component::Normal(_))) {
             return Err(content_error(&path, format!("invalid file path {}", file.display())));
         }
@@ -197,6 +199,7 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
     for file in manifest.files.keys() {
         copy(&data.join(file), &config.data.join(file))?;
     }
+    // Marks the directory as a copy, so that the node does not vote until it has caught up.
     cluster_files::store_identity(&config, &identity, true)?;
     chown_to_parent_owner(&config.data)?;
     Ok(manifest)

@@ -83,7 +83,8 @@ fn configured_paths<'a>(config: &'a mut NodeConfig, dir: &Path) -> Vec<&'a mut P
     paths.extend([&mut detection.output, &mut api.certificate, &mut api.key].into_iter().flatten());
     paths.extend(kafka.iter_mut().flat_map(|topic| topic.paths_mut()));
 
-    // Release 0.1.0 looked for a stream's files in the working directory.
+    // Release 0.1.0 resolved the files of a NATS stream against the working directory. A path that
+    // exists only there is left as it is, so that such configurations keep working.
     let is_beside_config = |path: &&mut PathBuf| dir.join(&**path).exists() || !path.exists();
     paths.extend(nats.iter_mut().flat_map(|stream| stream.paths_mut()).filter(is_beside_config));
 
@@ -158,6 +159,7 @@ pub fn renewed_credentials(config: &NodeConfig) -> Option<Credentials> {
     let pem = read(&config.data.join(RENEWED_FILE)).ok()?;
     let authorities = read(&config.tls.authorities).ok()?;
     verify_certificate(&authorities, &pem, now()).ok()?;
+    // The one file holds both the certificate and its key.
     Credentials::from_pem(&authorities, &pem, &pem).ok()
 }
 
@@ -256,13 +258,15 @@ pub fn store_identity(
     let path = config.data.join(IDENTITY_FILE);
     let mut written = IdentityFile::new(identity).map_err(|e| content_error(&path, e))?;
     Ok(write_with(&path, false, |file| {
-        // An empty fingerprint keeps the directory marked as a copy across a crash.
+        // An empty fingerprint matches no file, so the directory still counts as a copy after a
+        // crash.
         written.fingerprint =
             Some(if is_copy { String::new() } else { file_fingerprint(&file.metadata()?) });
         Ok(serde_json::to_vec_pretty(&written)?)
     })?)
 }
 
+/// Writes a certificate, and its key as a file that only the owner can read.
 pub fn write_key_pair(
     certificate: &Path,
     key: &Path,

@@ -196,6 +196,7 @@ pub fn join<'a>(token: &'a str, to: &'a JoinConfig) -> BoxFuture<'a, Result<Join
 
         let name = &template.name;
         let node_file = |extension: &str| to.dir.join(format!("{name}.{extension}"));
+        // The certificate of a node named `ca` would collide with `ca.pem`.
         if name == "ca" || node_file("key").exists() {
             return Err(Error::AlreadyExists(node_file("key")));
         }
@@ -206,6 +207,7 @@ pub fn join<'a>(token: &'a str, to: &'a JoinConfig) -> BoxFuture<'a, Result<Join
         // Write the configuration last: it marks the directory as complete.
         write(&file, template.text().as_bytes(), false)?;
 
+        // Confirming ends the invitation, so first check that the written files can be loaded.
         credentials(&node_config(&file)?.tls)?;
         admission.confirm().await;
         let address = template.advertise.unwrap_or(template.listen);
@@ -246,13 +248,16 @@ fn validate(template: &NodeConfigTemplate) -> Result<(), Error> {
     Ok(())
 }
 
-/// Returns the address to advertise. A wildcard address cannot be advertised.
+/// Returns the `advertise` setting: the user's, or else, if the node listens on a wildcard address,
+/// its address on the route to `other`. `None` means that `listen` will do.
 fn advertised(to: &JoinConfig, other: &str) -> Option<String> {
     let bound =
         to.listen.parse::<SocketAddr>().ok().filter(|address| address.ip().is_unspecified());
     to.advertise.clone().or_else(|| bound.map(|bound| advertised_address(bound, other)))
 }
 
+/// Presents the token and the public key to the inviter, and returns its response with the handle
+/// that confirms it.
 async fn redeem(
     token: &JoinToken,
     pair: &authority::GeneratedKey,
@@ -271,6 +276,7 @@ async fn redeem(
             continue;
         }
 
+        // The inviter stops listening when the token expires, so that is then the likely cause.
         let since = now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
         return Err(match since.as_secs().checked_sub(token.expires) {
             Some(late) if matches!(error, enrollment::Error::Unreachable { .. }) => {

@@ -15,6 +15,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+/// The size of the matches that are sorted in memory before they go to the temporary file.
 const RUN_BYTES: usize = 8 << 20;
 
 /// The timeline of a run. It must be among the run's observers.
@@ -30,7 +31,8 @@ impl TimelineFile {
         let is_regular =
             File::options().create(true).append(true).open(path)?.metadata()?.is_file();
 
-        // The usual temporary directory is often in memory.
+        // The usual temporary directory is often in memory, so the sorter's file goes beside the
+        // output if possible. It does not if the output is a pipe or a device.
         let resolved = path.canonicalize().ok().filter(|_| is_regular);
         let beside = resolved.and_then(|path| tempfile::tempfile_in(path.parent()?).ok());
         let scratch = beside.map_or_else(tempfile::tempfile, Ok)?;
@@ -57,6 +59,7 @@ impl TimelineFile {
         format.write_header(&mut out)?;
         sorter.finish(|matched| {
             let incident = matched.finding.and_then(|id| incident_ids.get(&id).copied());
+            // A match is one event, and gets a row for each rule or model that it triggered.
             rows += matched.causes.len() as u64;
             format.write_match(&mut out, matched, incident.unwrap_or_default())
         })?;
@@ -72,7 +75,7 @@ impl VerdictObserver for TimelineFile {
         true
     }
 
-    /// Blocks while it writes a run, which slows the reading of files instead of losing rows.
+    /// Blocks while the sorter writes to its file, which slows reading instead of losing rows.
     fn on_matches(&self, matches: &[Match]) {
         let mut state = lock(&self.sorter);
         let Ok(sorter) = &mut *state else { return };

@@ -1,4 +1,6 @@
 //! Sorts any number of matches in bounded memory, with an external merge sort.
+//!
+//! Each full buffer is sorted and written to a file as one run. `finish` merges the runs.
 
 use domain::codec;
 use domain::timeline::Match;
@@ -19,6 +21,7 @@ pub(super) struct Sorter {
     buffered_bytes: usize,
     /// An unnamed file of sorted runs, in which each match follows its length.
     file: File,
+    /// The byte range of each run that has not been read back yet.
     runs: Vec<Range<u64>>,
 }
 
@@ -70,6 +73,7 @@ impl Sorter {
     pub fn finish(mut self, mut visit: impl FnMut(&Match) -> io::Result<()>) -> io::Result<()> {
         self.write_run()?;
 
+        // `heads` holds the next match of each run, and `order` yields the run with the earliest.
         let mut heads = Vec::new();
         let mut order = BinaryHeap::new();
         for run in 0..self.runs.len() {
