@@ -103,6 +103,7 @@ impl ClusterClient {
         secs: f64,
         regions: &[String],
     ) -> Result<IssuedToken, Error> {
+        // The issuer is left empty, because the node fills it in from the operator's certificate.
         let issued = issue_token(kind, name, role, "", secs).limited_to(regions);
         self.propose(issued.command.clone()).await?;
         Ok(issued)

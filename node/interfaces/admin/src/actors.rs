@@ -29,7 +29,9 @@ impl ClusterClient {
         self.first_reachable().await
     }
 
+    /// Returns whether the release of the node at `address` understands `Forward` requests.
     async fn can_forward(&self, address: &str) -> Result<bool, Error> {
+        // The node ID 0 accepts whichever node responds there.
         let found = control::capabilities(&self.transport, address, 0, REQUEST_TIMEOUT).await?;
         Ok(found.level >= Feature::RemoteActors.level())
     }
@@ -43,9 +45,10 @@ impl ClusterClient {
     ) -> Result<ActorAdminResponse, Error> {
         let (relay, status) = self.relay_for(node).await?;
         let target = member(&status, node)?.address.clone();
-        // An older node forwards nothing.
+        // If the relay's release cannot forward requests, the target is contacted directly.
         let address = if self.can_forward(&relay).await? { relay } else { target };
 
+        // Without `Forward`, a release accepts only plain commands, and does not know `Kill`.
         let request = match request {
             request if self.can_forward(&address).await? => {
                 let node = node.to_owned();

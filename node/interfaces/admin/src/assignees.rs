@@ -36,6 +36,7 @@ pub fn resolve_assignee(
     }
 
     let all = assignable_names(access, caller, now);
+    // A name also matches an OIDC user who has it with a suffix, so there may be several.
     let matching: Vec<&str> = all.iter().copied().filter(|user| is_name_of(name, user)).collect();
     match matching[..] {
         [] => {

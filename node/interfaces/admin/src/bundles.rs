@@ -37,6 +37,7 @@ impl Rollouts {
         all.get(&version).ok_or_else(|| Error::unknown("bundle", version, all.keys()))
     }
 
+    /// Describes the effect of a step. Fails if the bundle or the canary region is unknown.
     pub fn plan(&self, version: u64, step: &BundleStep) -> Result<String, Error> {
         let bundle = self.bundle(version)?;
         let reachable = || self.nodes.values().flatten();
@@ -52,7 +53,8 @@ impl Rollouts {
             ),
             BundleStep::Canary(region) => {
                 let nodes = reachable().filter(|status| status.region == *region);
-                // An unreachable node might belong to that region.
+                // The region counts as unknown only if all nodes responded, because an unreachable
+                // one might belong to it.
                 if nodes.clone().next().is_none() && self.nodes.values().all(Result::is_ok) {
                     let known: BTreeSet<&String> =
                         reachable().map(|status| &status.region).collect();

@@ -1,4 +1,7 @@
 //! Describes audit entries as plain sentences with their outcome.
+//!
+//! The action of an API request is its method and path, such as `PATCH /api/v1/incidents/ID`. That
+//! of an operator's command is one word, such as `Search`.
 
 use audit_log::spool::OFFLINE_NOTE;
 use coordination::control_log::audit::AuditEntry;
@@ -36,6 +39,8 @@ enum Failure<'a> {
 }
 
 impl<'a> Detail<'a> {
+    /// Parses `recorded offline on NODE: not done: STATUS: BODY`, in which both prefixes are
+    /// optional, and `outcome unknown` may replace `not done`.
     fn parse(detail: &'a str) -> Self {
         let split = |text: &'a str, prefix: &str| {
             text.strip_prefix(prefix).map(|rest| rest.split_once(": ").unwrap_or((rest, "")))
@@ -62,6 +67,7 @@ pub fn display_path(path: &str) -> String {
 /// Leaves one item per request. A request is recorded before it runs, so one that fails has a
 /// second entry, which replaces the first.
 pub fn outcomes<T>(mut items: Vec<T>, entry: impl Fn(&T) -> &AuditEntry) -> Vec<T> {
+    // Both entries of a request have the same time and actor.
     let key = |entry: &AuditEntry| (entry.at, entry.actor.clone());
     let is_failure = |entry: &AuditEntry| Detail::parse(&entry.detail).failure.is_some();
     let failures = items.iter().map(&entry).filter(|entry| is_failure(entry));
@@ -100,7 +106,7 @@ pub fn describe(entry: &AuditEntry) -> String {
         }
     };
 
-    // An incident's reason is part of the phrase.
+    // On `/incidents`, the reason is already part of the phrase, as in "closed ID as duplicate".
     let reason =
         fields["reason"].as_str().filter(|text| !text.is_empty() && !path.contains("/inc"));
     let reason = reason.map(|reason| format!(" (reason: {reason})")).unwrap_or_default();
@@ -108,13 +114,16 @@ pub fn describe(entry: &AuditEntry) -> String {
     format!("{sentence}{reason}{offline}{client}")
 }
 
-/// Parses the complete fields of a JSON object that may be truncated.
+/// Parses the complete fields of a JSON object that may be truncated, by closing it at each comma
+/// from the end until it parses. Returns `Null` if it never does.
 fn parse_fields(body: &str) -> Value {
     let shortened = body.rmatch_indices(',').map(|(end, _)| format!("{}}}", &body[..end]));
     let mut candidates = std::iter::once(body.to_owned()).chain(shortened);
     candidates.find_map(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
 }
 
+/// Puts the first word of an imperative clause into the past tense. It handles only the verbs of
+/// this file, some of which double their last letter.
 fn past_tense(clause: &str) -> String {
     let (verb, rest) = clause.split_once(' ').unwrap_or((clause, ""));
     let verb = match verb {
@@ -138,7 +147,8 @@ fn field(fields: &Value, name: &str) -> String {
     }
 }
 
-/// Describes a request as imperative clauses.
+/// Describes a request as imperative clauses. Most bodies are JSON, but that of a sign-in is
+/// `signed in with METHOD`, and that of a channel has its destination before the JSON.
 fn describe_request(method: &str, path: &str, body: &str, fields: &Value) -> Vec<String> {
     let segments: Vec<&str> = path.strip_prefix("/api/v1/").unwrap_or(path).split('/').collect();
     let findings = |ids: &Value| match ids.as_array() {
@@ -347,7 +357,9 @@ fn describe_operation(route: Route<'_>, fields: &Value) -> Option<String> {
 /// Describes a command that an operator issued with a certificate. Its `detail` is the outcome and
 /// an imperative phrase, or the command's raw fields if version 0.1.0 recorded it.
 fn describe_command(command: &str, detail: &str) -> String {
-    // A refusal's reason may contain a colon, and so do these phrases.
+    // The detail is `done: PHRASE` or, for example, `refused, REASON: PHRASE`. A reason may contain
+    // a colon, so the last one is the separator. These phrases may contain colons too, and are
+    // found by their first words instead.
     let phrases = [": triage ", ": add site ", ": change site ", ": add exception "];
     let end = if detail.starts_with("done: ") {
         detail.find(": ")
@@ -359,6 +371,7 @@ fn describe_command(command: &str, detail: &str) -> String {
         return format!("searched for {phrase}");
     }
 
+    // Text that does not look like a phrase is the raw fields, so only the command is named.
     let answer = phrase.strip_prefix("answer run ").and_then(|rest| rest.split_once(" with "));
     let phrase = match answer {
         Some((run, answer)) => describe_answer(answer.trim_matches('`'), run),

@@ -221,10 +221,13 @@ impl ClusterClient {
     /// [`Error::Unreachable`].
     pub async fn propose(&self, command: Command) -> Result<CommitOutcome, Error> {
         let (address, status) = self.first_reachable().await?;
+        // The control log recognizes a retry by client and sequence number. Each call is a new
+        // client with one command. `opened` tells it apart from clients that the log has forgotten.
         let client = Client { opened: status.applied, nonce: random() };
         let request =
             ControlRequest::Propose(Box::new(CommandRequest { client, sequence: 1, command }));
 
+        // Empty until an attempt has ended with an unknown outcome.
         let mut last_error = String::new();
         for _ in 0..MAX_ATTEMPTS {
             match call(&self.transport, &address, &request, CHANGE_TIMEOUT).await {
@@ -239,7 +242,7 @@ impl ClusterClient {
                     return Ok(CommitOutcome::Unchanged);
                 }
                 Ok(ControlResponse::Reply(_)) => return Ok(CommitOutcome::Applied),
-                // A rejection before the log is conclusive only on the first attempt.
+                // The node did not propose this attempt, but an earlier one may have committed.
                 Err(Error::Declined(reason)) if last_error.is_empty() => {
                     return Err(Error::Declined(reason));
                 }
@@ -281,6 +284,7 @@ pub(super) fn unexpected<T>(response: &impl Debug) -> Result<T, Error> {
     Err(Error::Unexpected(format!("unexpected response: {response:?}")))
 }
 
+/// Requests a node's status. With `digest`, it includes a hash of the control log's state.
 pub(super) async fn status(
     transport: &Transport,
     address: &str,
@@ -304,6 +308,7 @@ pub fn operator(config: &Path) -> Result<(Transport, Vec<String>), cluster_files
     let credentials = cluster_files::credentials(&tls)?;
     let transport = Transport::new(credentials, Arc::new(TcpConnector), None, random());
 
+    // Otherwise `--tenant default` would silently act on the certificate's own tenant.
     if let Some(own) = transport.tenant()
         && SELECTED_TENANT.get().get().is_some_and(|name| name == DEFAULT_TENANT)
     {
@@ -322,6 +327,7 @@ pub fn select_tenant(name: String) {
     let _ = SELECTED_TENANT.get().set(name);
 }
 
+/// Returns the selected tenant, or `None` for the default one.
 pub fn selected_tenant() -> Option<String> {
     SELECTED_TENANT.get().get().filter(|name| *name != DEFAULT_TENANT).cloned()
 }

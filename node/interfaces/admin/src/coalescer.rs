@@ -96,6 +96,7 @@ impl Coalescer {
             if now < *window_end {
                 return true;
             }
+            // A pending change is emitted and opens a new window. Without one, the entry ends.
             *window_end = now + COALESCE_WINDOW;
             let Some(record) = pending.take() else { return false };
             due.push(record);
@@ -114,6 +115,7 @@ impl Coalescer {
         }
     }
 
+    /// Emits a finding as the first of its group, which opens a window, or adds it to the open one.
     fn add_to_group(
         &mut self,
         record: ReplicatedFinding,
@@ -136,7 +138,7 @@ impl Coalescer {
         };
 
         if group.ids.is_empty() {
-            // The finding that opened the window was emitted on its own.
+            // The finding that opened the window was emitted on its own, so its times do not count.
             group.first_seen = first_seen;
             group.last_seen = last_seen;
         }

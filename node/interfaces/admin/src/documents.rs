@@ -17,6 +17,7 @@ use std::time::Duration;
 /// The number of polls before nodes that have not loaded the documents are reported.
 const MAX_POLLS: usize = 50;
 
+/// The number of attempts to fetch the parsers.
 const PARSER_POLLS: usize = 10;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -70,6 +71,7 @@ impl ClusterClient {
             tokio::time::sleep(POLL_INTERVAL).await;
         };
 
+        // An empty response means that no parsers have been added.
         if packed.is_empty() {
             return Ok(Parsers::default());
         }
@@ -95,6 +97,7 @@ impl ClusterClient {
         self.submit(upload).await
     }
 
+    /// Removes a document by committing a version without content.
     pub async fn remove_document(
         &self,
         name: &str,

@@ -212,6 +212,8 @@ pub fn check_conditions(exception: &Exception) -> Result<(), Error> {
         return Err(Error::Declined(format!("invalid filter: {error}")));
     }
 
+    // A selector is a condition on context, such as `zone=lab`. Any host or address with `=` is
+    // checked as one, but an account only if it parses as one.
     let hosts = exception.host.iter().chain(&exception.address);
     let (selectors, hosts): (Vec<_>, Vec<_>) = hosts.partition(|text| text.contains('='));
     let account = exception.account.iter().filter(|text| Selector::parse(text).is_some());

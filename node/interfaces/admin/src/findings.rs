@@ -116,7 +116,7 @@ impl FindingSource {
         Ok(stored.unwrap_or_else(|| record.to_finding()))
     }
 
-    /// Returns the filings of all findings.
+    /// Returns the filing of each finding: the names by which it is grouped and searched.
     pub async fn filings(&self) -> Result<Filings, Error> {
         let node = match self {
             Self::Local(store) => return Ok(store.view()?.filings()?),
@@ -348,6 +348,8 @@ pub struct TriageResult {
 }
 
 impl NodeClient {
+    /// Sends a request to the data path of whichever node is at this address (node ID 0). All
+    /// requests get the generous timeout that explanations need.
     pub(super) async fn data_request(&self, request: &DataRequest) -> Result<DataResponse, Error> {
         let body = encode(request, &[]).map_err(|e| Error::Unexpected(e.to_string()))?;
         let response =
@@ -408,6 +410,7 @@ fn finding_from_label(label: &Label) -> Finding {
 
 /// Splits the IDs into ranges that hold less than a page each, of `count` findings in total.
 pub fn id_ranges(count: u64) -> impl Iterator<Item = (FindingId, FindingId)> {
+    // IDs are hashes, and so spread evenly. Aiming at half a page per range leaves room for chance.
     let pages = (2 * count / u64::from(RANGE_PAGE_SIZE)).max(1);
     let bits =
         if count <= u64::from(RANGE_PAGE_SIZE) { 0 } else { pages.next_power_of_two().ilog2() };
@@ -416,6 +419,7 @@ pub fn id_ranges(count: u64) -> impl Iterator<Item = (FindingId, FindingId)> {
     let prefix_bits = bits.min(16);
     let last_offset = u128::MAX >> prefix_bits;
     (0..1_u128 << prefix_bits).map(move |range| {
+        // This is `range * (last_offset + 1)`, whose second factor overflows for a single range.
         let from = range * last_offset + range;
         (FindingId(from), FindingId(from + last_offset))
     })
@@ -429,6 +433,7 @@ pub fn label_of(record: &ReplicatedFinding) -> Option<Classification> {
     record.triage()?.classification.get().copied().flatten()
 }
 
+/// Runs a query on a local store, holding only the first `query.limit` matches in memory.
 fn query_store(view: &StoreView, query: &FindingQuery) -> Result<FindingList, Error> {
     let triage = LocalTriage::read(view)?;
     let mut matching = 0;

@@ -34,7 +34,8 @@ impl FindingSource {
             Self::Cluster(_, node) => node,
         };
 
-        // Start after the last possible key of the preceding hour.
+        // Rows are keyed by hour and node ID. Each round lists a page of keys (the heads), and then
+        // fetches the rows of those in range. It starts after the last key of the preceding hour.
         let mut after = Some((hours.start - 1, u64::MAX));
         loop {
             let heads = match node.data_request(&DataRequest::HourHeads { after }).await? {

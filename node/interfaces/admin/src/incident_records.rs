@@ -36,10 +36,12 @@ impl FindingSource {
             }
         };
 
+        // No list, or one with the known version, means that `known` is still current.
         let list = list.filter(|list| Some(list.version) != version).map(Arc::new);
         Ok(list.or_else(|| known.cloned()).unwrap_or_default())
     }
 
+    /// Groups the findings on the client, without the stored merges, comments and other records.
     async fn unfiled_incidents(&self) -> Result<IncidentList, Error> {
         let findings = self.list_all().await?;
         let filings = self.filings().await?;

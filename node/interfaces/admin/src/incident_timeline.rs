@@ -17,9 +17,11 @@ pub struct TimelineExport {
     id: IncidentId,
     format: TimelineFormat,
     findings: Vec<FindingId>,
+    /// The time of the incident's latest event, at which a final row about missing events is dated.
     last_seen: Timestamp,
     expected_events: u64,
     written_events: u64,
+    /// The key after which the next page starts, or `None` before the first row.
     last_written: Option<MatchKey>,
     /// The nodes that may have more events, once the first page has been read.
     nodes: Option<Vec<(String, NodeClient)>>,
@@ -36,6 +38,7 @@ pub struct AttackSteps {
 }
 
 impl FindingSource {
+    /// Collects the steps of these findings from all nodes that respond.
     pub async fn attack_steps(&self, findings: &[FindingId]) -> Result<AttackSteps, Error> {
         let cluster = match self {
             Self::Cluster(cluster, _) => cluster,
@@ -115,6 +118,7 @@ impl TimelineExport {
         Some(format!("the timeline lacks {} of {total} events: {cause}", number(missing)))
     }
 
+    /// Fetches the next page from each node, and forgets the nodes that have no more or fail.
     async fn fetch_pages(&mut self, source: &FindingSource) -> Result<Vec<Vec<Match>>, Error> {
         let after = self.last_written;
         let nodes = match (source, self.nodes.take()) {
@@ -124,6 +128,7 @@ impl TimelineExport {
             }
             (FindingSource::Cluster(..), Some(nodes)) => nodes,
             (FindingSource::Cluster(cluster, _), None) => {
+                // This broadcast only yields a client for each member.
                 let all = cluster.broadcast(|node| async { Ok(node) }).await?;
                 all.into_iter().filter_map(|(name, node)| Some((name, node.ok()?))).collect()
             }
@@ -162,7 +167,8 @@ impl TimelineExport {
 
         let incident = self.id.to_string();
         for (&key, matched) in matches {
-            // A finding counts an event once, even if it has also raised a window's alert.
+            // An event that also raised the alert of a window (an entity's recent activity) has a
+            // second match, which sorts right after the first. Findings count that event once.
             let is_counted = self.last_written == Some(MatchKey { is_window: false, ..key });
             self.written_events += u64::from(!is_counted);
             self.last_written = Some(key);
@@ -177,7 +183,8 @@ impl TimelineExport {
     }
 }
 
-/// Merges the nodes' pages up to the end of the shortest, beyond which a node may have more.
+/// Merges the nodes' pages up to the earliest of their last keys. Later matches are fetched again,
+/// because the node whose page ends there may have more that precede them.
 fn merge_pages(pages: Vec<Vec<Match>>) -> BTreeMap<MatchKey, Match> {
     let end = pages.iter().filter_map(|page| page.last()).map(Match::key).min();
     let keyed = pages.into_iter().flatten().map(|matched| (matched.key(), matched));

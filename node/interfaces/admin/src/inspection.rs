@@ -11,6 +11,7 @@ use ingest::gateway::PushOutcome;
 use std::collections::BTreeMap;
 
 impl ClusterClient {
+    /// Sends a request to all members, and returns the responses of those that answer, by name.
     async fn inspect(
         &self,
         request: InspectionRequest,
@@ -28,7 +29,7 @@ impl ClusterClient {
             .collect())
     }
 
-    /// Returns the scores of the events of a request that asked for them, in order.
+    /// Returns the scores of the events of an ingest request that asked for them, in line order.
     pub async fn event_scores(&self, outcome: &PushOutcome) -> Result<Vec<ScoredEvent>, Error> {
         let request = InspectionRequest::Scores {
             stream: outcome.start.stream.clone(),
@@ -53,6 +54,7 @@ impl ClusterClient {
             InspectionResponse::Profile(profile) => profile,
             _ => None,
         });
+        // If several nodes have a profile, the one that has seen the most logons is used.
         Ok(profiles.filter(|profile| profile.logons > 0).max_by_key(|profile| profile.logons))
     }
 

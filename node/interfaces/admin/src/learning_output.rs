@@ -75,6 +75,7 @@ pub fn cycle_line(cycle: &CycleRecord) -> String {
 /// Returns the headline and details of a cycle's result for one class.
 pub fn class_result(outcome: &ClassOutcome) -> (String, Vec<String>) {
     let evidence = &outcome.evidence;
+    // Without any evidence, the federated cycle produced no models to compare.
     if let Some(Participation { regions, .. }) = outcome.federation
         && *evidence == TrialEvidence::default()
     {
@@ -91,6 +92,7 @@ pub fn class_result(outcome: &ClassOutcome) -> (String, Vec<String>) {
         TrialDecision::Worse => "worse, discarded",
         TrialDecision::Undecided => "no significant improvement",
     };
+    // Each pair has the value of the current models, and then that of the new ones.
     let [before, after] = evidence.caught.map(|share| share * 100.0);
     let [old, new] = evidence.alarms;
     let line = format!(

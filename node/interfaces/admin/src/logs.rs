@@ -26,6 +26,7 @@ impl ClusterClient {
         // them.
         let lists = self.broadcast(request).await?.into_values().flatten();
         for record in lists.flat_map(|list| list.records) {
+            // Of several nodes' copies of a finding, the one with the most events is kept.
             let known = all.get(&record.id).map_or(0, ReplicatedFinding::verdicts);
             if record.verdicts() > known {
                 all.insert(record.id, record);

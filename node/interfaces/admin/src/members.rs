@@ -182,6 +182,7 @@ impl ClusterClient {
         let member = newest.and_then(|status| status.members.get(&caller.node));
         let revocations = self.revocations().await?;
 
+        // Nodes and operators have separate revocations, and `false` selects those of nodes.
         match &identity.principal {
             Principal::Node { name, .. } if deny_list.nodes.contains(name) => {
                 Err(Error::Declined(format!("{identity} is on the deny list")))
@@ -247,6 +248,7 @@ impl ClusterClient {
     }
 }
 
+/// Computes the voters after a change. `live` has the IDs of the nodes that the leader hears from.
 fn plan_change(
     statuses: &NodeResults<NodeStatus>,
     live: &BTreeSet<u64>,

@@ -20,6 +20,7 @@ impl ClusterClient {
             if let Some(region) = scope.region.as_ref().filter(|region| !regions.contains(region)) {
                 return Err(Error::unknown("region", region, regions));
             }
+            // A scope is off while its flag exists, whatever the value.
             return self.set_flag(&scope.flag(), Some("1")).await.map(drop);
         }
 

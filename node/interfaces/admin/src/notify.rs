@@ -106,6 +106,7 @@ impl ClusterClient {
     /// Holds or resumes a channel's deliveries. A resumed channel receives what it has missed.
     pub async fn pause_channel(&self, name: &str, is_paused: bool) -> Result<(), Error> {
         self.require_channel(name).await?;
+        // The channel is paused while the flag is set.
         self.set_flag(&pause_flag(name), is_paused.then_some(name)).await.map(drop)
     }
 
@@ -148,6 +149,8 @@ impl ClusterClient {
         Err(self.missing_channel_error(name).await?)
     }
 
+    /// Returns the error for a channel that is unknown or not served yet. The outer error is a
+    /// failure to list the channels.
     async fn missing_channel_error(&self, name: &str) -> Result<Error, Error> {
         let (channels, _) = self.channels().await?;
         let known: Vec<String> = channels.into_iter().map(|channel| channel.name).collect();

@@ -83,7 +83,7 @@ impl PlacementSnapshot {
         self.members.get(&node).map_or("?", |member| &member.region)
     }
 
-    /// Formats a failed node or region, replacing a node ID with its name.
+    /// Formats a failed node or region, turning `node 3` into `node eu-1`.
     pub fn subject(&self, subject: &str) -> String {
         let id = subject.strip_prefix("node ").and_then(|id| id.parse().ok());
         id.map_or_else(|| subject.to_owned(), |id| format!("node {}", self.name(id)))

@@ -24,6 +24,7 @@ impl ClusterClient {
         Ok(self.rollouts().await?.latest.playbooks)
     }
 
+    /// Describes the effect of publishing a playbook, which is none if its content is published.
     pub async fn plan_playbook(&self, bytes: &[u8]) -> Result<String, Error> {
         let name = playbook_name(bytes).map_err(Error::Declined)?;
         let all = self.rollouts().await?;
@@ -44,6 +45,7 @@ impl ClusterClient {
 
     /// Uploads a playbook to the first node that accepts it, which distributes it to the others.
     pub async fn publish_playbook(&self, bytes: &[u8]) -> Result<PublishedPlaybook, Error> {
+        // Rejects an invalid playbook before uploading it.
         playbook_name(bytes).map_err(Error::Declined)?;
         let publish = |address: String| -> BoxFuture<'_, _> {
             Box::pin(async move { client::publish(&self.transport, &address, bytes).await })

@@ -86,7 +86,8 @@ impl ClusterClient {
         };
         let node = self.node(None).await?;
 
-        // The preview reveals the spellings of the name, which complete the subject.
+        // The first subject has only the bare name. The preview returns the spellings in which it
+        // occurs, such as with a domain, and the final subject includes them.
         let request = PrivacyRequest::Preview(subject(&Default::default())?);
         match node.privacy(&request).await? {
             PrivacyResponse::Preview(preview) => Ok((subject(&preview.spellings)?, preview)),

@@ -16,7 +16,8 @@ impl NodeClient {
             rpc::call::<ProgressService>(&self.transport, &self.address, &request, CALL_TIMEOUT);
         match call.await {
             Ok(progress) => Ok(Some(progress)),
-            // The service itself rejects nothing, and every role may read.
+            // The service rejects nothing and every role may call it, so a rejection means that the
+            // node lacks the service.
             Err(rpc::Error::Rejected(_)) => Ok(None),
             Err(error) => Err(error.into()),
         }

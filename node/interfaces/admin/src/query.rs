@@ -1,4 +1,4 @@
-//! Searches the findings of a store or cluster. The language is in `selection`.
+//! Searches the findings of a store or cluster. The query language is in `search::findings`.
 
 pub use search::findings::{FIELDS, Query, QueryError, quote};
 

@@ -7,10 +7,12 @@ use serde_json::Value;
 /// A record's fields as names and values, which are untrusted text.
 pub type RecordFields = Vec<(String, String)>;
 
+/// The columns with which Zeek's logs of connections and protocols begin.
 const ZEEK_ID: &str = "ts uid id.orig_h id.orig_p id.resp_h id.resp_p";
 
-/// The columns that follow [`ZEEK_ID`] in Zeek's logs, as far as its releases agree. An example
-/// has no header, so a layout applies only if the value of its key column is in the summary.
+/// Each layout's class, its key column, and the columns that follow [`ZEEK_ID`], as far as Zeek's
+/// releases agree. An example is stored without its log's header, so a layout is a guess. It is
+/// accepted if the cell at its key column also occurs in the example's summary.
 const ZEEK_LAYOUTS: [(EventClass, &str, &str); 6] = [
     (
         EventClass::Flow,
@@ -56,6 +58,7 @@ pub fn record_fields(example: &Example) -> RecordFields {
     } else if let Some(event) = decode(&example.raw) {
         add_event(&event, &mut fields);
     }
+    // `-` and `(empty)` are Zeek's markers for unset and empty fields.
     fields.retain(|(_, value)| !matches!(value.as_str(), "" | "-" | "(empty)"));
     fields
 }
@@ -68,6 +71,7 @@ pub fn record_signature(fields: &RecordFields) -> Option<(&str, &str)> {
     get("alert.signature").zip(get("alert.signature_id"))
 }
 
+/// Names the cells of a Zeek TSV row by the first layout that fits, and numbers the rest.
 fn zeek_fields(example: &Example) -> Option<RecordFields> {
     let cells: Vec<&str> = example.raw.split('\t').collect();
     // The columns `id.orig_h` and `id.resp_h` identify a row of Zeek.
@@ -82,7 +86,8 @@ fn zeek_fields(example: &Example) -> Option<RecordFields> {
     let mut fitting = layouts.filter_map(|(_, key, rest)| {
         let names: Vec<&str> = ZEEK_ID.split(' ').chain(rest.split(' ')).collect();
         let value = cells.get(names.iter().position(|name| name == key)?)?;
-        // A summary of an SSH logon repeats no column, but that log has only one layout.
+        // The key `uid` marks the SSH layout. Its summary has no column to check, but its class has
+        // no other layout either.
         let is_confirmed = *key == "uid" || example.summary.contains(value);
         (is_confirmed && names.len() <= cells.len()).then_some(names)
     });
@@ -101,12 +106,14 @@ fn json_object(raw: &str) -> Option<Value> {
     }
 
     let parse = |text: &str| serde_json::from_str(text).ok().filter(Value::is_object);
+    // Cut before one of the last keys, and close up to three levels of objects.
     let cuts = raw.rmatch_indices(",\"").chain(raw.rmatch_indices(", \"")).take(MAX_CUTS);
     let mut closed =
         cuts.flat_map(|(at, _)| ["}", "}}", "}}}"].map(|end| format!("{}{end}", &raw[..at])));
     parse(raw).or_else(|| closed.find_map(|text| parse(&text)))
 }
 
+/// Adds the leaves of `value` under dotted names. The items of an array share one name.
 fn flatten(path: &str, value: &Value, fields: &mut RecordFields) {
     match value {
         Value::Null => {}
@@ -151,6 +158,8 @@ fn add_event(event: &Event, fields: &mut RecordFields) {
     }
     add("user", event.user.as_ref().map(ToString::to_string));
 
+    // Another product's alert gets the names that `record_signature` looks for. Any other body
+    // serializes as `{"Variant": {...}}`, of which only the inner fields are wanted.
     if let event::Body::Finding(alert) = &event.body {
         add("alert.signature", Some(alert.name.to_string()));
         add("alert.signature_id", alert.rule_id.as_ref().map(ToString::to_string));

@@ -157,6 +157,7 @@ impl ClusterClient {
         Ok(MoveOutcome { unplaced: describe_unplaced(&moves), ..self.wait_for_moves(&to).await? })
     }
 
+    /// Asks the leader which workloads would move under this order.
     async fn would_move(
         &self,
         region: &str,
@@ -167,6 +168,7 @@ impl ClusterClient {
             Ok(ControlResponse::MovePreview(moves)) => Ok(*moves),
             Ok(other) => unexpected(&other),
             Err(Error::Declined(reason)) => {
+                // If the cause is an unknown region, the error lists the known ones instead.
                 let known = self.regions().await?.regions;
                 Err(if known.contains_key(region) {
                     Error::Declined(reason)
@@ -178,7 +180,7 @@ impl ClusterClient {
         }
     }
 
-    /// Waits until each workload is active on its target node.
+    /// Waits until each workload is active on its target node. `to` maps workloads to node IDs.
     pub(super) async fn wait_for_moves(
         &self,
         to: &BTreeMap<u32, u64>,
@@ -284,7 +286,7 @@ fn region_status(snapshot: &PlacementSnapshot, region: &str) -> RegionStatus {
 
 fn node_status(snapshot: &PlacementSnapshot, id: u64) -> NodeInRegion {
     let view = snapshot.node(id).map(|(_, view)| view);
-    // The leader has no link to itself.
+    // The leader has no link to itself, so a node without one counts as alive and just heard.
     let link = snapshot.authoritative.links.get(&id);
     NodeInRegion {
         reachable: view.is_some(),

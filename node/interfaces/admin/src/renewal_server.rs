@@ -55,6 +55,7 @@ impl RenewalServer {
         let server = TransportServer::start(&transport, Box::new(listener), Arc::new(handler));
 
         Ok(Box::pin(async move {
+            // Moves the server into the future, so that it runs until the future is dropped.
             let _server = server;
             loop {
                 sleep(REISSUE_INTERVAL).await;
@@ -85,6 +86,7 @@ struct RenewalHandler {
 }
 
 impl RenewalHandler {
+    /// Certifies the request's new public key for the caller's own identity, if it is a member.
     async fn renew(&self, caller: &Caller, request: &[u8]) -> Result<String, String> {
         let RenewalRequest { public_key } =
             codec::decode(FORMAT_VERSION, request).map_err(|e| e.to_string())?;

@@ -34,6 +34,7 @@ impl ClusterClient {
             })
         };
 
+        // For a change, a lost response must be reported as an unknown outcome, as `submit` does.
         match request {
             PlaybookRequest::Start(..)
             | PlaybookRequest::Answer { .. }
@@ -76,7 +77,7 @@ impl ClusterClient {
 
     /// Orders the proposed responses to the open findings for this many analyst hours.
     pub async fn response_queue(&self, hours: f64) -> Result<ResponseQueue, Error> {
-        // JSON cannot carry these.
+        // The request is sent as JSON, which has no NaN or infinity.
         if !hours.is_finite() {
             return Err(Error::Declined("the analyst hours must be a finite number".into()));
         }

@@ -1,4 +1,7 @@
 //! Sites: their status and settings, and the nodes through which logs reach one.
+//!
+//! A site is a set of logs that one node analyzes together, and a division is a site that takes
+//! some networks from its parent. The identity site tracks accounts across all others.
 
 use super::client::{NODE_TIMEOUT, member, node_errors, status, unexpected};
 use super::{ClusterClient, Error, MoveOutcome, MovePlan, NodeClient};
@@ -129,6 +132,7 @@ impl NodeClient {
     }
 }
 
+/// Returns the site with this name, and the number of its workload.
 fn find<'a>(view: &'a SitesView, name: &str) -> Result<(u32, &'a SiteView), Error> {
     let found = view.sites.iter().find(|(_, entry)| entry.site.name == name);
     let known = view.sites.values().map(|entry| &entry.site.name);
@@ -302,6 +306,7 @@ impl ClusterClient {
         to: Option<&str>,
         site: Option<&str>,
     ) -> Result<IngestRoute, Error> {
+        // An address has a port, whereas a node's name has no colon.
         let address = to.filter(|to| to.contains(':'));
         let seeds = address.into_iter().map(ToOwned::to_owned).chain(self.nodes.iter().cloned());
         let (contacted, status) =
@@ -317,7 +322,8 @@ impl ClusterClient {
         let node = NodeClient { transport: self.transport.clone(), address: contacted.clone() };
         let view = node.sites().await?.filter(|view| view.is_enabled);
 
-        // Guessing the site could send logs out of the regions to which their site is restricted.
+        // The node that determines the default site is down, and its region is unknown. Guessing
+        // the site could send logs out of the regions to which their site is restricted.
         if let Some(first) = first.filter(|first| member.is_none() && **first != contacted)
             && site.is_none()
             && view.as_ref().is_some_and(has_restricted_failover)
@@ -329,7 +335,8 @@ impl ClusterClient {
         // A tenant with a site of its own sees no other.
         let tenant_site = self.transport.tenant().and(view.as_ref()).and_then(only_site);
         let name = site.or(tenant_site).unwrap_or(default_site(region));
-        // The leader creates the site of a region a moment after its first node has joined.
+        // A region's default site may be missing without being an error, because the leader creates
+        // it a moment after the region's first node has joined.
         let is_default = status.members.values().any(|member| default_site(&member.region) == name);
         let found = match &view {
             _ if name == IDENTITY_SITE => {
@@ -374,8 +381,9 @@ fn only_site(view: &SitesView) -> Option<&str> {
     }
 }
 
-/// Adds the `contacted` address, from which `status` came, to a site's [`receivers`]. An address
-/// that is not the member's own may be the only way to reach the cluster.
+/// Returns a site's [`receivers`], plus the `contacted` address if it is an alias: one that no
+/// member advertises. It may be the sender's only way to reach the cluster, and is added if the
+/// node behind it, from which `status` came, is in a region that may receive the logs.
 fn receivers_with_alias(status: &NodeStatus, site: &SiteView, contacted: String) -> Vec<String> {
     let mut addresses = receivers(status, site);
     let is_alias = status.members.values().all(|member| member.address != contacted);

@@ -52,8 +52,10 @@ impl ClusterClient {
     /// Returns [`Error::Unknown`], or [`Error::OutcomeUnknown`] if no node with the lease responds.
     pub async fn dismiss_source(&self, id: &str) -> Result<(), Error> {
         let source = self.sources().await?.sources.into_iter().find(|source| source.id == id);
+        // The error lists no alternatives.
         let name = source.ok_or_else(|| Error::unknown("source", id, [""; 0]))?.name;
 
+        // Only the node that holds the lease on the table of sources acts on this.
         let request = Arc::new(SourceRequest::Dismiss(name));
         let results =
             self.broadcast(|node| call(node, Arc::clone(&request), RELAY_TIMEOUT)).await?;

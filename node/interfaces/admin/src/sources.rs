@@ -1,4 +1,6 @@
 //! Queries how much of a log a cluster has already analyzed.
+//!
+//! A node's ledger lists the byte ranges of each source that it has analyzed, per workload.
 
 use super::ClusterClient;
 use super::client::NODE_TIMEOUT;
@@ -16,6 +18,7 @@ pub struct SourceProgress {
     pub events: u64,
     /// The offset from which no event has been analyzed.
     pub end: u64,
+    /// The number of nodes that responded.
     pub nodes: usize,
 }
 
@@ -29,6 +32,7 @@ impl ClusterClient {
             let source = Text::from(source);
             tasks.spawn(async move {
                 let body = encode(&DataRequest::Ledger { source }, &[]).ok()?;
+                // The node ID 0 accepts whichever node is at the address.
                 let ledgers =
                     transport.call(&address, 0, Lane::Data, body, NODE_TIMEOUT).await.ok()?;
                 match decode_response(&ledgers) {
@@ -48,6 +52,8 @@ impl ClusterClient {
 /// Sums ledger entries. Nodes may hold overlapping replicas of a workload's range, which count
 /// once, or consecutive ranges.
 fn sum(mut entries: Vec<LedgerEntry>) -> SourceProgress {
+    // An entry's `source` includes its workload. Among ranges with the same start, the longest
+    // comes first (`a` and `b` are swapped for `end`), so that it is the one that counts.
     entries.sort_by(|a, b| (&a.source, a.start, b.end).cmp(&(&b.source, b.start, a.end)));
 
     let mut all = SourceProgress::default();

@@ -62,11 +62,14 @@ impl ClusterClient {
     }
 }
 
+/// Adds a member's release, and clears `serving` if it is behind the leader's index `committed` and
+/// does not advance in time.
 async fn check(transport: &Transport, mut status: NodeStatus, committed: u64) -> MemberStatus {
     if status.serving && status.applied < committed {
         status.serving = timeout(NODE_TIMEOUT, wait_for_progress(transport, &status)).await.is_ok();
     }
 
+    // The node ID 0 accepts whichever node is at the address.
     let capabilities =
         control::capabilities(transport, &status.address, 0, NODE_TIMEOUT).await.ok();
     let feature_level = capabilities.as_ref().map(|capabilities| capabilities.level);

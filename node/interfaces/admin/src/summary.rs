@@ -48,7 +48,8 @@ pub fn source_coverage(list: &SourceList) -> SourceCoverage {
             .filter(move |source| source.state == state)
             .map(|source| source.name.clone())
     };
-    // A host's records are also counted for its sender, but those of a file are not.
+    // A host's records are also counted for the listener or key that delivered them, so the totals
+    // leave out hosts. A file's records are counted only once.
     let senders = || list.sources.iter().filter(|source| !source.name.starts_with(HOST_PREFIX));
 
     SourceCoverage {

@@ -68,6 +68,7 @@ pub(super) fn prefix_query(reference: &FindingRef) -> FindingQuery {
     let ids = match reference {
         FindingRef::Id(id) => (*id, *id),
         FindingRef::Prefix(digits) => {
+            // An ID has 32 hex digits, so `3f2a` covers the range from `3f2a00…` to `3f2aff…`.
             let filled = |fill: &str| {
                 let rest = fill.repeat(32usize.saturating_sub(digits.len()));
                 format!("{digits}{rest}").parse()
@@ -110,6 +111,7 @@ impl NodeClient {
         self.pages(query, ControlRequest::ListLabelledFindings).await
     }
 
+    /// Fetches pages until `query.limit` findings or all matches have arrived.
     pub(super) async fn pages(
         &self,
         mut query: FindingQuery,
@@ -172,6 +174,7 @@ impl NodeClient {
         }
     }
 
+    /// Sends an update. If the connection fails, the node may still have applied it.
     async fn send_triage(&self, request: &ControlRequest) -> Result<ControlResponse, Error> {
         match self.call(request, NODE_TIMEOUT).await {
             Err(Error::Control(error)) => Err(Error::OutcomeUnknown(error.to_string())),

@@ -9,7 +9,7 @@ use model_service::rollout::signatures::{Signer, signer_flag};
 use std::time::Duration;
 use vault::signing::PublicKey;
 
-/// Covers a key command that calls a remote service.
+/// Long enough for a node whose master key comes from a command that calls a remote service.
 const VAULT_TIMEOUT: Duration = Duration::from_secs(10);
 
 impl ClusterClient {
@@ -30,6 +30,7 @@ impl ClusterClient {
     /// Fails if a reachable node cannot load its keys. The others follow when they return.
     async fn prepare_vaults(&self) -> Result<Vec<VaultStatus>, Error> {
         let results = self.call_vaults(|| VaultRequest::Prepare).await?;
+        // A node that answers this but not `Prepare` is slow to load its key, and not down.
         let statuses = self.vault_status().await?;
 
         let problem = |(name, result): (&String, &Result<_, Error>)| match result {
@@ -46,7 +47,7 @@ impl ClusterClient {
         Ok(results.into_values().flatten().collect())
     }
 
-    /// Makes all nodes seal at least `scope`.
+    /// Makes all nodes encrypt at least `scope`. A scope of `All` is never narrowed.
     pub async fn enable_vault(&self, scope: Scope) -> Result<(), Error> {
         self.prepare_vaults().await?;
         let (_, flags) = self.flags(false).await?;
@@ -68,6 +69,8 @@ impl ClusterClient {
             return Err(Error::Declined("nothing is sealed; run `watchfire vault enable`".into()));
         }
 
+        // The generation is the rotation's Unix time, but must exceed all earlier ones even if this
+        // machine's clock is behind.
         let applied = self.prepare_vaults().await?.into_iter().map(|status| status.generation);
         let (_, flags) = self.flags(false).await?;
         let committed = GENERATION_FLAG.get(&flags);

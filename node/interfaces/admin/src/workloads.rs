@@ -25,6 +25,7 @@ impl ClusterClient {
     /// steps are then planned again.
     pub async fn move_workload(&self, workload: u32, to: &str) -> Result<MoveOutcome, Error> {
         let mut snapshot = PlacementSnapshot::fetch(self).await?;
+        // Only a check. On a later attempt, having no steps left is a success.
         first_steps(&snapshot, workload, to)?;
         let to = snapshot.by_name(to)?;
 
@@ -60,6 +61,8 @@ fn first_steps(snapshot: &PlacementSnapshot, workload: u32, to: &str) -> Result<
     Ok(steps)
 }
 
+/// Returns the commands that give workload `number` to the node with the ID `to`. Each states the
+/// placement that it expects, and is rejected if that has changed.
 fn steps(snapshot: &PlacementSnapshot, number: u32, to: u64) -> Result<MoveSteps, Error> {
     let current = snapshot.authoritative.workloads.get(&number).ok_or_else(|| Error::Unknown {
         kind: "workload",

@@ -1,4 +1,8 @@
 //! One input of the log shipper, and the log currently being sent from it.
+//!
+//! A followed input yields a new log, or segment, at each rotation. A file that is out of order is
+//! sent twice: a sorted pass has its events analyzed in time order, and then the file follows as it
+//! is, only to be counted. The cluster's ledger lists the byte ranges that it has analyzed.
 
 use super::sorting::SortedPass;
 use super::{Error, ShipOutcome, ShipperContext, run_blocking};
@@ -94,7 +98,8 @@ impl ActiveLog {
         };
         let earlier = sent.counts.events;
         let mut log = LogBuffer::new(position.source.clone(), &ctx.config.options, sent);
-        // At its start, the sorted pass is repeated instead, as `--again` requires.
+        // The range of an earlier sorted pass counts as analyzed only when resuming after its
+        // start. Otherwise, as after `--again`, that pass is run again.
         if position.sorting.is_some_and(|plan| plan.start < from) {
             log.sorted_until = position.sorted_until;
         }
@@ -119,9 +124,11 @@ impl ActiveLog {
 /// An open input.
 pub(super) struct Feed {
     pub outcome: ShipOutcome,
+    /// `None` while a blocking read owns the reader, which then comes back through `reading`.
     reader: Option<Reader>,
     /// A read that is still blocked, for example on an idle pipe.
     reading: Option<JoinHandle<(ReadOutcome, Reader)>>,
+    /// The log being sent. `None` between the files of a followed log, and after the end.
     current: Option<ActiveLog>,
     /// The pass that precedes `current` if the file is out of order.
     sorting: Option<SortedPass>,
@@ -161,8 +168,9 @@ impl Feed {
         Ok(Self::new(&location, Reader::Follow(Box::new(follower), path)))
     }
 
-    /// Opens an input for reading from its acknowledged position to its end. Returns `None` while a
-    /// log with the same source name is open: this one may be a copy or a different log.
+    /// Opens an input for reading from its acknowledged position to its end. Returns `None` if its
+    /// source name is among the `busy` ones of the open logs. Whether it is a copy of that log or a
+    /// different one can be told only once that log is finished.
     pub async fn once(
         ctx: &mut ShipperContext,
         location: &InputLocation,
@@ -181,6 +189,7 @@ impl Feed {
         })
         .await?;
 
+        // `peek(0)` returns the bytes that were buffered above, without reading more.
         let mut position = match (location, name) {
             (InputLocation::File(path), _) if path.is_file() => {
                 ctx.positions.for_file(path, path, name)?
@@ -219,6 +228,7 @@ impl Feed {
         self.current.as_ref().map(|current| &*current.log.source)
     }
 
+    /// Returns the buffer to send from: that of the sorted pass while there is one.
     pub fn log(&mut self) -> Option<&mut LogBuffer> {
         match &mut self.sorting {
             Some(pass) => Some(&mut pass.buffer),
@@ -235,7 +245,8 @@ impl Feed {
             return Ok(0);
         };
 
-        // Analyzed records are recognized only in the order in which they were first sent.
+        // The cluster recognizes resent records only in the order in which they were first sent. If
+        // it has analyzed some beyond `from`, a new sorted pass would count them twice.
         let is_resumed = current.position.sorting.is_some_and(|plan| plan.start == current.from);
         if !is_resumed && current.before.end.max(current.log.sorted_until) > current.from {
             return Ok(0);
@@ -279,6 +290,7 @@ impl Feed {
     pub fn progress(&self) -> u64 {
         let Some(log) = self.current.as_ref().map(|current| &current.log) else { return 0 };
         let sent = log.sent.offset();
+        // Only the end of the pass's range is used, so it needs no source name.
         match &self.sorting {
             Some(pass) => pass.range("").end.midpoint(sent),
             None if log.sorted_until > sent => log.sorted_until.midpoint(sent),
@@ -370,7 +382,9 @@ impl Feed {
         let Some(segment) = follower.segment() else { return Ok(()) };
         let start = follower.offset() - bytes.len() as u64;
 
-        // Reading resumes here after a failure or a rotation, or if the saved position differs.
+        // If the log cannot start with `bytes`, they are dropped and the follower restarts at
+        // `from`. That happens on an error, if the file is renamed during the lookup, or if its
+        // saved position is not `start`.
         let mut from = start;
         let started = async {
             let find =
@@ -430,6 +444,8 @@ impl Feed {
         }
 
         let sent_events = log.sent.counts.events.saturating_sub(earlier);
+        // Some of the range had been analyzed before. Sent events by which the ledger has not grown
+        // were duplicates.
         if before.end > from {
             let after = ctx.query_ledger(&log.source).await;
             // The difference is unreliable if fewer nodes responded than before.

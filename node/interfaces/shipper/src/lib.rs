@@ -149,12 +149,14 @@ pub struct ShipProgress<'a> {
 
 struct ShipperContext {
     cluster: ClusterClient,
+    /// The addresses of the nodes to ask for their ledgers, which list the analyzed byte ranges.
     query_nodes: Vec<String>,
     /// The names of the nodes by ID.
     names: BTreeMap<u64, String>,
     /// Whether the logs go to a site, which older releases lack.
     has_site: bool,
-    /// Whether the cluster's parsers are loaded. Sorting without them would bypass their masks.
+    /// Whether the cluster's parsers are loaded. Sorting parses the records here, so without these
+    /// parsers it would skip their masking of fields.
     has_parsers: bool,
     discovered_at: Duration,
     /// Whether the last round made no progress.
@@ -173,6 +175,7 @@ impl ShipperContext {
         self.cluster.ingest_route(self.config.to.as_deref(), self.config.site.as_deref()).await
     }
 
+    /// Directs `client` to a route's nodes and site.
     fn use_route(&mut self, client: &mut IngestClient<'_>, route: IngestRoute) {
         // The default site must not change in the middle of a log.
         self.config.site = self.config.site.take().or(route.site.as_ref().map(ToString::to_string));
@@ -183,6 +186,7 @@ impl ShipperContext {
         self.names.extend(route.names);
 
         client.set_destination(route.nodes.clone(), site);
+        // Return to the preferred node, unless a stall is making the client try the others.
         if !self.is_stalled {
             client.reset_order(&route.nodes);
         }
@@ -234,7 +238,7 @@ impl ShipperContext {
         self.cluster.source_progress(&mut self.query_nodes, source).await
     }
 
-    /// Returns the cluster's ledger summary for a log. A new log that is too short to be
+    /// Returns how much of a log the cluster has analyzed. A new log that is too short to be
     /// distinguished from others is renamed to an unused source name.
     async fn resolve_source(&mut self, position: &mut LogPosition) -> SourceProgress {
         loop {
@@ -251,7 +255,7 @@ impl ShipperContext {
 pub struct LogShipper {
     ctx: ShipperContext,
     waiting: VecDeque<InputLocation>,
-    /// Inputs that may be duplicates of an open one.
+    /// Inputs with the same source name as an open one. They wait until a feed closes.
     deferred: Vec<InputLocation>,
     open: Vec<Feed>,
     outcomes: Vec<ShipOutcome>,
@@ -342,9 +346,11 @@ impl LogShipper {
         Ok((self.outcomes, self.ctx.names))
     }
 
+    /// Queues the inputs or, when following, opens them all.
     fn init_inputs(&mut self, mut inputs: Vec<InputLocation>) {
         let ShipperConfig { follow, options, warn, .. } = &self.ctx.config;
         if !follow {
+            // Not all can be open at once, so those that are close in time are opened together.
             if inputs.len() > MAX_MERGED_INPUTS {
                 inputs.sort_by_cached_key(|input| start_time(input, options));
             }
@@ -381,7 +387,8 @@ impl LogShipper {
             return Ok(false);
         }
 
-        // The successors of closed logs must join the merge before the other logs advance.
+        // After a log has closed, the next step first opens a waiting one. Sending now would let
+        // the other logs advance past that one's first events.
         if !is_changed {
             self.send_round(client, stop, on_progress).await?;
         }
@@ -395,12 +402,15 @@ impl LogShipper {
         stop: &mut watch::Receiver<bool>,
         on_progress: &mut impl FnMut(ShipProgress<'_>),
     ) -> Result<(), Error> {
+        // A repeating feed resends a file whose events were already analyzed in sorted order. While
+        // there are any, only they are sent.
         let is_repeating = self.open.iter().any(Feed::is_repeating);
         let feeds = self
             .open
             .iter_mut()
             .enumerate()
             .filter(|(_, feed)| !is_repeating || feed.is_repeating());
+        // The round refers to logs by their position in `logs`, which `indices` maps to `open`.
         let (indices, mut logs): (Vec<usize>, Vec<&mut LogBuffer>) =
             feeds.filter_map(|(index, feed)| Some((index, feed.log()?))).unzip();
         for log in &mut logs {
@@ -505,7 +515,7 @@ impl LogShipper {
 
     fn remove_feed(&mut self, index: usize) {
         self.outcomes.push(self.open.remove(index).outcome);
-        // Suspected duplicates can be identified now.
+        // With this log's final position saved, deferred inputs can be compared with it.
         self.waiting.extend(self.deferred.drain(..));
     }
 

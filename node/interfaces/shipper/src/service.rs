@@ -133,15 +133,17 @@ impl LogFollowService {
 }
 
 enum LogMessage {
-    /// Starts following, or stops it if other logs have appeared or the zone's offset has changed.
+    /// Starts following. If new logs have appeared or the zone's offset has changed, it stops the
+    /// shipper instead, and a later rescan starts a new one.
     Rescan,
     Ended(Option<Error>),
 }
 
 struct FollowedLogs {
     inputs: Vec<InputLocation>,
-    /// The time zone's offset from UTC at the start, in seconds. A restart after a change makes a
-    /// quiet log continue in the second pass of a repeated hour.
+    /// The time zone's offset from UTC at the start, in seconds. When clocks go back, an hour of
+    /// local times occurs twice. Restarting with the new offset places the next records of a quiet
+    /// log in the second of these hours.
     offset: i32,
     stop: watch::Sender<bool>,
 }

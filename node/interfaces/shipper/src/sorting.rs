@@ -1,5 +1,8 @@
 //! Reads a finished file that is out of order with the sorter of `detect`, and buffers its events
 //! as a [sorted stream](datapath::sorted).
+//!
+//! In a second pass, the file is sent in its own order, so that its records are counted and its
+//! position is saved. Nothing is analyzed again.
 
 use super::Error;
 use super::adapters::positions::{LogPosition, SortPlan, is_growing};
@@ -28,6 +31,7 @@ struct SortingReader {
     input: Option<ByteSource>,
     /// The bytes left of the planned length. A compressed file is read to its end.
     remaining: u64,
+    /// Whether an unterminated last line is a record, because the file is not growing.
     is_whole: bool,
     options: DecoderOptions,
     decoder: Decoder,
@@ -62,6 +66,7 @@ impl SortedPass {
         let mut reader = SortingReader::new(path, input, position, plan, options);
         let first = reader.next_batch().await?.filter(|_| reader.sorter.is_reordering());
         let buffered = reader.sorter.buffered_bytes();
+        // There is no pass if the file is in order, or if the stream's name would be too long.
         let Some((first, stream)) = first.zip(stream_name(&position.source, &plan.to_string()))
         else {
             return Ok((None, buffered));
@@ -115,7 +120,8 @@ impl SortingReader {
             _ => Decoder::resume(options.clone(), &position.at),
         };
 
-        // Only a whole file can be reread from its end.
+        // Given the path, the sorter can read a newest-first log backwards. That works only if the
+        // pass covers the file from its start.
         let mut sorter = Sorter::new((plan.start == 0).then(|| path.to_owned()));
         sorter.limit = plan.limit;
         let is_plain = input.packing() == Packing::Plain;
@@ -123,6 +129,8 @@ impl SortingReader {
         Self { input: Some(input), remaining, is_whole: plan.is_whole, options, decoder, sorter }
     }
 
+    /// Returns the next batch in time order, or `None` at the end. `input` is taken for each read,
+    /// and put back only if more may follow.
     async fn next_batch(&mut self) -> Result<Option<EventBatch>, Error> {
         loop {
             if let Some(batch) = self.sorter.next_batch(&mut self.decoder, self.input.is_none()) {

@@ -42,6 +42,7 @@ impl RuleCache {
 
 async fn download(cluster: &ClusterClient, document: &Document) -> Result<Vec<u8>, Error> {
     let &Document { version, hash, .. } = document;
+    // The download needs only the hash, so the author is left empty.
     let view = DocumentView { version, hash, by: String::new(), problem: None };
     for _ in 1..DOWNLOAD_ATTEMPTS {
         match cluster.document(&view).await {

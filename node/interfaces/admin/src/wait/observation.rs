@@ -148,7 +148,8 @@ impl Observation {
         }
     }
 
-    /// Checks that every workload is served. One that is not has no queue, but its work is undone.
+    /// Checks that every workload has an owner with a lease. The work of an unowned one is in no
+    /// node's queue, so empty queues alone would not reveal it.
     fn check_leases(&self, reasons: &mut Vec<String>) {
         // The leases of an older release are unknown.
         if self.reachable.iter().any(|node| node.progress.is_none()) {

@@ -1,5 +1,8 @@
 //! The log shipper's saved positions: how far each cluster has acknowledged each log, with
 //! fingerprints that identify the log. Only a log with the same content resumes at its position.
+//!
+//! A file's source name in the cluster is `HOST:PATH#HASH`, with a hash of its first bytes. A
+//! sorted pass sends the events of an out-of-order file in time order, before the file itself.
 
 use domain::SourceId;
 use host::files::{self, read};
@@ -56,6 +59,7 @@ pub struct LogPosition {
 /// Everything that determines the batches of a file's sorted stream.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct SortPlan {
+    /// The offset at which the pass begins.
     pub start: u64,
     /// The size of the file.
     pub length: u64,
@@ -74,6 +78,7 @@ impl std::fmt::Display for SortPlan {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct LogFingerprint {
     path: PathBuf,
+    /// The first bytes of the decoded content.
     head: Fingerprint,
     /// The bytes before the position. Earlier releases saved none for compressed files.
     tail: Fingerprint,
@@ -132,7 +137,7 @@ struct CandidateFile<'a> {
     path: &'a Path,
     /// The source name, if the user has chosen one.
     name: Option<&'a str>,
-    /// The source name that earlier releases derived for it.
+    /// The source name under which releases without fingerprints saved this file's position.
     legacy_name: String,
     /// The start of its decoded content.
     text: &'a [u8],
@@ -163,6 +168,8 @@ impl CandidateFile<'_> {
             return false;
         }
 
+        // A file with the same content in another directory continues the log only if the user
+        // named the source, or if the original is gone, as when rotation has moved it.
         self.name.is_some()
             || saved.path.parent() == self.path.parent()
             || !saved.is_in_place(offset)
@@ -242,6 +249,7 @@ impl PositionStore {
         let hash = short_hash(identifying_prefix(&prefix));
         let fingerprint = LogFingerprint { path: full, head, tail: Fingerprint::default() };
         Ok(match found.cloned() {
+            // The path and the head are refreshed, but the tail belongs to the saved offset.
             Some(found) => {
                 let tail = found.file.map(|fingerprint| fingerprint.tail).unwrap_or_default();
                 LogPosition { file: Some(LogFingerprint { tail, ..fingerprint }), ..found }
@@ -259,6 +267,7 @@ impl PositionStore {
         longest.unwrap_or_default().max(HEAD_BYTES)
     }
 
+    /// Returns the positions saved under `name`, each with the fingerprint of its first bytes.
     fn heads(&self, name: &str) -> impl Iterator<Item = (&LogPosition, Fingerprint)> {
         let by_name =
             self.all.values().filter(move |position| has_base_name(&position.source, name));
@@ -282,7 +291,7 @@ impl PositionStore {
         LogPosition::new(self.unused_name(name.to_owned(), &short_hash(prefix)), fingerprint)
     }
 
-    /// Returns an unused source name: `name`, or `name` with a suffix.
+    /// Returns the first unused source name of `NAME`, `NAME#HASH`, `NAME#HASH-2` and so on.
     fn unused_name(&self, name: String, hash: &str) -> String {
         let mut candidate = name;
         if self.has(&candidate) && !candidate.ends_with(hash) {
@@ -324,6 +333,7 @@ impl LogFingerprint {
 fn decoded_file(path: &Path) -> std::io::Result<Option<LogFile>> {
     Ok(LogFile::at(path)?.map(|mut file| {
         let source = ByteSource::open(&InputLocation::File(path.to_owned()));
+        // The flag makes comparisons read the decoded content, so any packing counts as compressed.
         file.compressed |= source.is_ok_and(|source| source.packing() != Packing::Plain);
         file
     }))
