@@ -36,8 +36,8 @@ impl AdminCall {
     }
 }
 
-/// An encoded [`AdminCall`]. A derived implementation would drop a call that it cannot decode, and
-/// leave its caller waiting.
+/// An encoded [`AdminCall`]. `ractor::Message` is implemented by hand, because the derived code
+/// would drop a call that it cannot decode, and leave its caller waiting.
 #[derive(Debug)]
 pub(super) struct RemoteMessage {
     call: Vec<u8>,
@@ -105,6 +105,7 @@ impl Actor for Endpoint {
         RemoteMessage { call, reply }: RemoteMessage,
         calls: &mut JoinSet<()>,
     ) -> Result<(), ActorProcessingErr> {
+        // Remove the finished calls, so that only those in progress count towards the limit.
         while calls.try_join_next().is_some() {}
 
         let respond = |result: Result<ActorAdminResponse, Error>| {
@@ -128,6 +129,7 @@ impl Actor for Endpoint {
 async fn serve(admin: &ActorAdmin, call: &[u8]) -> Result<ActorAdminResponse, Error> {
     let call: AdminCall = decode(call)?;
     let identity = call.caller.parse().map_err(Error::rejected)?;
+    // The call carries only the caller's identity. The other fields are placeholders.
     let caller =
         Caller { identity, issued: Default::default(), node: 0, lane: Lane::Control, tenant: None };
     caller.authorize(call.request.permission()).map_err(Error::rejected)?;

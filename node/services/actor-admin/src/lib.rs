@@ -140,7 +140,8 @@ impl ActorAdmin {
         }
 
         self.control_calls.fetch_add(1, Relaxed);
-        // Older releases know only the first two forms, which lack the caller.
+        // Older releases know only `ListLocal`, and `Command` without `Kill`. `Forward` is
+        // preferred for commands, because it also names the original caller.
         let is_upgraded = deps.view.supports(Feature::RemoteActors);
         let request = match call.request {
             NodeRequest::List { states } => ActorAdminRequest::ListLocal { states },
@@ -188,6 +189,7 @@ impl ActorAdmin {
         };
         let mut nodes = futures_util::future::join_all(members.into_iter().map(list)).await;
 
+        // A node whose actors no longer fit into the response is listed with an error instead.
         let mut budget = MAX_RESPONSE_BYTES;
         for node in &mut nodes {
             match budget.checked_sub(encode(node).map_or(0, |bytes| bytes.len())) {
@@ -256,7 +258,9 @@ impl rpc::Service for ActorAdmin {
                     ))
                 }
                 ActorAdminRequest::Forward { node, user, request } => {
-                    // A peer's request could loop if a node has taken over another's address.
+                    // A peer sends a request only to its target. If that is not this node, it has
+                    // taken over the target's address, and forwarding would send the request back
+                    // here.
                     let local = &self.deps()?.local.name;
                     let principal = &caller.identity.principal;
                     let is_peer =

@@ -168,6 +168,8 @@ impl LocalActors {
                     actor.kill();
                     directory.set_suspended(&owned, false);
                 };
+                // Killing the steward ends the session that carries the response, and killing an
+                // actor that cannot restart ends the node.
                 if contains(path, &self.steward) || !is_restartable(path) {
                     run_after(KILL_DELAY, kill);
                 } else {
@@ -207,7 +209,7 @@ impl Reporter for ActorAdmin {
     fn metrics(&self, out: &mut Metrics) {
         let Some(local) = self.actors.get() else { return };
         let mut actors = local.list(false);
-        // Run IDs would be labels without bound.
+        // The path of a playbook run's actor has the run's ID, so each would add a metric series.
         actors.retain(|actor| !actor.path.contains("/run["));
 
         let per_actor = |value: fn(&ActorView) -> Option<f64>| {

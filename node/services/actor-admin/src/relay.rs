@@ -73,6 +73,8 @@ pub(super) async fn run(peer: BoxStream, session: DuplexStream) -> Error {
     error
 }
 
+/// Forwards the peer's frames, each a big-endian `u64` length and a protobuf message. A peer may
+/// announce one actor in all: its administration actor.
 async fn receive(
     mut peer: impl AsyncRead + Unpin,
     mut session: impl AsyncWrite + Unpin,

@@ -43,7 +43,7 @@ impl Actor for SessionSupervisor {
         Ok(())
     }
 
-    /// Sessions end routinely, and their relays notice it.
+    /// Ignores the end of a session, which by default would stop this supervisor too.
     async fn handle_supervisor_evt(
         &self,
         _: ActorRef<Self::Msg>,
@@ -82,6 +82,7 @@ impl Sessions {
     /// Returns the reference to a peer's administration actor. Look it up for each call, because it
     /// changes with the session.
     pub(super) fn reference(&self, peer: u64) -> Option<ActorRef<RemoteMessage>> {
+        // The peer announces exactly one actor, whose proxy is the session's only remote child.
         let children = lock(&self.0).get(&peer)?.get_children();
         children.into_iter().find(|child| !child.get_id().is_local()).map(Into::into)
     }
@@ -93,6 +94,8 @@ impl Sessions {
         SessionPeers { local, peer }: SessionPeers,
         stream: BoxStream,
     ) -> relay::Error {
+        // The session gets one end of a pipe. The relay joins the other end to the peer, and
+        // enforces limits in between.
         let (inner, outer) = tokio::io::duplex(64 << 10);
         let (reader, writer) = tokio::io::split(inner);
         let network = NetworkStream::External {
@@ -104,6 +107,7 @@ impl Sessions {
 
         let number = NEXT_SESSION.fetch_add(1, Relaxed);
         let parent = supervisor.get_cell();
+        // The node with the higher ID was dialed, so `local > peer` makes it the server.
         let session = with_default(
             // TLS has authenticated the peer, so the cookie is empty.
             |name| {

@@ -44,7 +44,8 @@ pub(super) struct SessionManager {
     admin: Arc<ActorAdmin>,
     /// Started with the first session.
     supervisor: Option<ActorRef<NodeServerMessage>>,
-    /// Not tasks of the context, because a session must be able to resume a suspended manager.
+    /// The sessions' tasks. The actor's context does not own them, because they must keep running
+    /// while the manager is suspended: the command to resume it may arrive through one.
     tasks: JoinSet<()>,
     sessions: BTreeMap<u64, AbortHandle>,
 }
@@ -54,7 +55,8 @@ impl SessionManager {
         Self { admin, supervisor: None, tasks: JoinSet::new(), sessions: BTreeMap::new() }
     }
 
-    /// Returns the supervisor, which is linked to the manager as the administration actor is.
+    /// Returns the sessions' supervisor. The first call starts it and the administration actor,
+    /// both as children of the manager.
     async fn supervisor(
         &mut self,
         manager: &ActorCell,
@@ -85,7 +87,8 @@ impl SessionManager {
         if !deps.view.supports(Feature::RemoteActors) || deps.view.tenant().is_some() {
             return Ok(());
         }
-        // A session announces every actor of the real process, which simulated nodes share.
+        // A session announces all remotely callable actors of its process. Simulated nodes share
+        // one process, so each would announce those of the others.
         if platform::is_simulated() {
             return Ok(());
         }
@@ -100,7 +103,7 @@ impl SessionManager {
             let supervisor = self.supervisor(manager).await?;
             let transport = Arc::clone(&transport);
             self.replace_session(peer.id, async move {
-                // The coordinator reports unreachable peers.
+                // A failure is not logged, because the coordinator reports unreachable peers.
                 if let Ok((stream, peer)) = transport.open_stream(&peer.address, peer.id).await {
                     run_session(admin, supervisor, peer, stream).await;
                 }
@@ -133,6 +136,7 @@ async fn run_session(
             }
             _ => {
                 tracing::warn!(peer = %peer.identity, %error, "closed an administration session");
+                // The peer is not dialed again until this task has ended.
                 sleep(VIOLATION_PAUSE).await;
             }
         },

@@ -117,6 +117,7 @@ impl AuditSpool {
         let mut sent = None;
         // Entries keep their order, so none overtakes those in the spool.
         if has_quorum && self.waiting() == 0 {
+            // If the control log has forgotten this client, the next request has a new one.
             let commit = async {
                 loop {
                     let id = self.next_request();
@@ -137,7 +138,8 @@ impl AuditSpool {
             return Err(SpoolError::Full);
         }
 
-        // The entry of a failure has the time of its request, and must follow it.
+        // A failed request has a second entry with the same time. The counter sorts it after the
+        // first.
         *added += 1;
         let name = format!("{:020}-{added:010}-{:016x}.json", entry.at.micros(), random());
         let path = self.dir.join(name);
@@ -175,13 +177,16 @@ impl AuditSpool {
         let mut spooled: Spooled = spool_files::read(path)?;
         let Some(noted) = self.with_note(&spooled.entry) else { return Ok(false) };
         let id = spooled.sent.unwrap_or_else(|| self.next_request());
+        // A new ID is stored before it is used, so that a retry after a crash has the same one.
         if spooled.sent.replace(id).is_none() {
             spool_files::write(path, &spooled).await?;
         }
 
         match self.send(id, &noted).await {
             Proposal::Committed => {}
-            // No request with this ID can be applied any more, so the chain has the answer.
+            // The control log has forgotten this request's outcome, and will never apply it again.
+            // The entry was committed only if it is in the log, with the note or, from the first
+            // attempt in `record`, without. Otherwise it is retried with a new ID.
             Proposal::Refused(Rejection::ReplyEvicted { .. } | Rejection::ClientEvicted(_)) => {
                 let seeds = [self.address.clone()];
                 let request = ControlRequest::Audit { after: 0 };
@@ -206,7 +211,8 @@ impl AuditSpool {
         spool_files::remove(path).map(|()| true)
     }
 
-    /// Adds the note. Only a very long query string has to be shortened to make room for it.
+    /// Puts `OFFLINE_NOTE` and this node's name before the detail, and shortens the action if the
+    /// entry would be too large. Returns `None` while the node shuts down.
     fn with_note(&self, entry: &AuditEntry) -> Option<AuditEntry> {
         let detail = format!("{OFFLINE_NOTE}{}: {}", self.log.status()?.name, entry.detail);
         let room = MAX_AUDIT_ENTRY_BYTES.saturating_sub(detail.len());
@@ -214,6 +220,7 @@ impl AuditSpool {
         Some(AuditEntry { action, detail: detail.into(), ..entry.clone() })
     }
 
+    /// Returns the next ID of the current client, starting a new client if there is none.
     fn next_request(&self) -> RequestId {
         let opened = self.log.read(ControlLog::applied).unwrap_or_default();
         let mut last = lock(&self.last_request);
@@ -230,6 +237,7 @@ impl AuditSpool {
         match control::call(&self.transport, &self.address, &request, CALL_TIMEOUT).await {
             Ok(ControlResponse::Reply(CommandReply::Rejected(rejection))) => {
                 if matches!(rejection, Rejection::ClientEvicted(_)) {
+                    // Makes `next_request` start a new client, unless it already has.
                     lock(&self.last_request).take_if(|(current, _)| *current == client);
                 }
                 Proposal::Refused(rejection)

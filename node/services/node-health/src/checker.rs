@@ -47,6 +47,7 @@ impl HealthChecker {
     fn vitals(&self) -> Vitals {
         let until = |end: SystemTime, from| end.duration_since(from).unwrap_or_default();
         let valid = self.transport.validity();
+        // The certificate's remaining and total lifetime.
         let certificate = Some((until(valid.end, clock::now()), until(valid.end, valid.start)));
         Vitals {
             certificate,

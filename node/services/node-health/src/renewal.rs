@@ -81,6 +81,7 @@ impl CertificateRenewer {
         let pair = generate_key()?;
         let request =
             codec::encode(FORMAT_VERSION, &RenewalRequest { public_key: pair.public_key })?;
+        // The authority is not a node, so no particular node ID is expected (0).
         let response = transport.call(address, 0, Lane::Control, request, REQUEST_TIMEOUT).await?;
         let certificate = match codec::decode(FORMAT_VERSION, &response)? {
             RenewalResponse::Renewed(certificate) => certificate,

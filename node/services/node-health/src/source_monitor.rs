@@ -78,6 +78,7 @@ pub struct SourceMonitorDeps {
     pub clock: Arc<dyn Clock>,
     /// The file of this node's copy of the table.
     pub path: PathBuf,
+    /// The shortest pause after which a source can count as silent.
     pub min_silence: Duration,
 }
 
@@ -85,7 +86,8 @@ pub struct SourceMonitorDeps {
 pub struct SourceMonitor {
     deps: SourceMonitorDeps,
     table: Mutex<SourceTable>,
-    /// Held while the table is written to disk.
+    /// Held while the table is serialized and written, so that an older copy cannot be written
+    /// last.
     saving: Mutex<()>,
 }
 
@@ -113,6 +115,7 @@ impl SourceMonitor {
 
     /// Updates the table whenever this node holds the lease. Never returns.
     pub async fn watch(self: &Arc<Self>) {
+        // Thirty rounds per minimum silence, but between a quarter of a second and 30 s apart.
         let interval = (self.min_secs() / 30.0).clamp(0.25, 30.0);
         loop {
             tokio::time::sleep(Duration::from_secs_f64(interval)).await;
@@ -192,7 +195,8 @@ impl SourceMonitor {
         }
     }
 
-    /// Runs one round, and sends the table to all nodes, including this one.
+    /// Merges the nodes' counts, dismisses the named source if any, and updates the outages. Then
+    /// sends the table to all nodes, including this one, which stores it on receipt.
     async fn update(&self, dismissed: Option<&str>) -> Result<(), Error> {
         let (reports, _) = self.gather().await?;
         let request = {
@@ -208,7 +212,7 @@ impl SourceMonitor {
                 table.dismiss(name, now);
             }
             table.update_outages(&reports, now, self.min_secs());
-            // The previous owner's clock may be ahead of this one.
+            // The version must rise even if the previous owner's clock was ahead of this one.
             table.version = now.max(table.version.plus_secs(0.001));
             self.publish_alerts(&table);
             SourceRequest::PutTable(Box::new(table.clone()))
@@ -266,6 +270,7 @@ impl SourceMonitor {
         })
     }
 
+    /// Returns the outages that have not ended.
     fn outages(&self) -> Vec<SourceAlert> {
         lock(&self.table).alerts().into_iter().filter(|alert| alert.outage.end.is_none()).collect()
     }

@@ -74,6 +74,8 @@ impl AuditLine {
 /// `ChainHash::default()` at the start of the log.
 pub fn verify_chain(lines: &[AuditLine], before: (u64, ChainHash)) -> Vec<ChainError> {
     let mut errors = Vec::new();
+    // Each line is checked against its predecessor's stored hash, so that one break does not fail
+    // all later lines. This is `None` after a line whose hash is malformed.
     let mut before = Some(before);
     for line in lines {
         let hash = blake3::Hash::from_hex(&line.hash).map(|hash| *hash.as_bytes());

@@ -1,4 +1,7 @@
 //! The status of the sources, as the API and the console show it.
+//!
+//! A sender is the API key, listener or stream through which hosts' records arrive. A source has a
+//! rhythm, and with it a threshold for silence, once it has sent often enough to be expected again.
 
 use super::table::{Reports, SourceTable};
 use datapath::accounting::RecordCounts;
@@ -76,7 +79,8 @@ fn source_id(name: &str) -> String {
     blake3::hash(name.as_bytes()).to_hex()[..16].to_owned()
 }
 
-/// Describes the sources of a table that includes `reports`.
+/// Describes the sources of a table into which `reports` have been merged. `min_secs` is the
+/// shortest pause that can count as silence.
 pub(super) fn describe(
     table: &SourceTable,
     reports: &Reports,
@@ -99,6 +103,7 @@ pub(super) fn describe(
         let unanalyzed = counts.failed + counts.unsupported;
 
         let is_over = |count: u64, share: f64| count as f64 > counts.received as f64 * share;
+        // A host gets no outage of its own while its sender has one, but is silent all the same.
         let is_cut_off = table.sender_of(name).is_some_and(|sender| sender.has_outage());
         let state = if entry.has_outage() || (is_cut_off && threshold.is_some()) {
             SourceState::Silent

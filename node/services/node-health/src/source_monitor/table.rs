@@ -1,4 +1,8 @@
 //! The cluster's memory of its sources, and the decision which of them are silent.
+//!
+//! A source is a file, a host or a sender: the API key, listener or stream that delivers records. A
+//! sender's entry names itself as its sender. `min_secs` is always the shortest pause that can
+//! count as silence.
 
 use datapath::accounting::{
     ActivityReport, Arrival, HOST_PREFIX, LogType, MAX_LOG_TYPES, MAX_PER_SENDER,
@@ -26,15 +30,19 @@ const PAUSE_FACTOR: f64 = 3.0;
 /// one upload in many requests does not.
 const MIN_ARRIVALS: u8 = 6;
 
-/// The duration of a round that waits for an unreachable node twice.
+/// The longest regular update of the table, which waits for an unreachable node twice. A gap up to
+/// this length does not mean that the cluster was down.
 const MAX_ROUND_SECS: f64 = 6.0;
 
 /// The reports of the reachable nodes, by name.
 pub type Reports = BTreeMap<String, ActivityReport>;
 
+/// How regularly a source sends. Only one with `MIN_ARRIVALS` has a rhythm, and can be silent.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 struct Rhythm {
+    /// The number of arrivals, not counting those that closely follow a counted one.
     arrivals: u8,
+    /// The time of the last arrival that was counted.
     counted_at: Timestamp,
     /// The three longest recent pauses in seconds, longest first, each with its end.
     pauses: Vec<(u32, Timestamp)>,
@@ -48,6 +56,7 @@ impl Rhythm {
             self.pauses.sort_by_key(|pause| Reverse(*pause));
             self.pauses.truncate(3);
         }
+        // With this spacing, `MIN_ARRIVALS` arrivals span at least `min_secs`.
         if at.since(self.counted_at) >= min_secs / f64::from(MIN_ARRIVALS - 1) {
             self.arrivals = self.arrivals.saturating_add(1);
             self.counted_at = at;
@@ -62,7 +71,8 @@ pub struct SourceEntry {
     pub node: String,
     rhythm: Rhythm,
     outage: Option<Outage>,
-    /// Whether the source was dismissed or has expired. It stays until its last message is sent.
+    /// Whether the source was dismissed or has expired. The entry stays for a while, so that the
+    /// end of its outage can still be notified.
     pub is_hidden: bool,
 }
 
@@ -97,6 +107,7 @@ impl SourceEntry {
     }
 
     fn receive(&mut self, node: &str, arrival: &Arrival, min_secs: f64) {
+        // A replay is the upload of a finished file, which promises no further records.
         if !arrival.is_replay {
             self.rhythm.observe(self.latest.at, arrival.at, min_secs);
         }
@@ -143,6 +154,7 @@ impl SourceTable {
             .iter()
             .flat_map(|(node, report)| report.sources.iter().map(move |source| (node, source)))
             .collect();
+        // Newest first, so that only each source's latest arrival passes the check below.
         all.sort_by_key(|(_, source)| Reverse(source.latest.at));
 
         let mut abandoned = BTreeSet::new();
@@ -201,6 +213,7 @@ impl SourceTable {
             if *used <= MAX_PER_SENDER && self.sources.len() < MAX_TRACKED_SOURCES {
                 self.sources.insert(name, entry);
             } else if entry.latest.at > self.version {
+                // Only a source that has sent since the last update causes a warning.
                 self.over_limit.insert(entry.latest.sender);
             }
         }
