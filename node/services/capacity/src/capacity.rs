@@ -1,4 +1,7 @@
 //! The actor that turns the load and the forecasts into metrics, alerts and a pause in training.
+//!
+//! A critical window is a period for which unusually many events, attacks or findings are forecast.
+//! The seasonal naive forecast, which repeats the past, is the baseline for accuracy.
 
 use crate::open_alerts::OpenAlerts;
 use crate::outlook::{Prospect, series_name};
@@ -62,8 +65,10 @@ struct CapacityStatus {
 struct State {
     load: Trend,
     free_bytes: Trend,
+    /// The latest forecasts, each with its measured accuracy.
     prospects: Vec<Prospect>,
     alerts: OpenAlerts,
+    /// The time since which a critical window has been near without a break.
     postponed_since: Option<Timestamp>,
     status: CapacityStatus,
 }
@@ -165,7 +170,7 @@ impl CapacityPlanner {
             known.clone_from(&outlooks);
 
             let measure = move || outlooks.iter().map(Prospect::new).collect();
-            // Without accuracy, nothing is triggered.
+            // If measuring the accuracy fails, no forecast remains to trigger anything.
             let prospects = platform::task::spawn_blocking(measure).await.unwrap_or_default();
             lock(&self.state).prospects = prospects;
         }
@@ -240,6 +245,7 @@ fn add_capacity_metrics(status: &CapacityStatus, out: &mut Metrics) {
 }
 
 fn add_forecast_metrics(prospects: &[Prospect], now: Timestamp, out: &mut Metrics) {
+    // `None` selects the total over all classes.
     let measures = [Measure::Events(None), Measure::Attacks(None), Measure::Findings(None)];
     let mut add = |name, help, value_of: &dyn Fn(&Prospect) -> Option<f64>, default: f64| {
         let series = measures.map(|measure| {

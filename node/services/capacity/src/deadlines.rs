@@ -23,7 +23,8 @@ const INTERVAL: Duration = Duration::from_secs(5);
 /// The warnings that are open at once, in queue order. The others wait, and count in the metrics.
 const MAX_ALERTS: usize = 1_000;
 
-/// The pending targets by milestone, and the incidents that have none because they are noise.
+/// The numbers of pending targets, indexed by milestone, and of the folded incidents, which have no
+/// targets because they are noise.
 #[derive(Clone, Copy, Default, Serialize)]
 struct DeadlineStatus {
     at_risk: [u64; Milestone::ALL.len()],
@@ -85,11 +86,12 @@ impl DeadlineWatch {
         let open_since = |incident, deadline: &Deadline| {
             state.alerts.since(&alert_name(incident, deadline.milestone))
         };
-        // An alert that was displaced would be reported as resolved, so the open ones come first.
+        // An open alert that fell beyond the limit would be reported as resolved, so sort it first.
         due.sort_by_cached_key(|(incident, deadline)| open_since(incident, deadline).is_none());
         let mut alerts = Vec::new();
         for (incident, deadline) in due.into_iter().take(MAX_ALERTS) {
-            // An incident that is reopened or escalated is due anew, whatever its deadline.
+            // Channels are notified again only of a later `since`. A new alert therefore starts
+            // now, even if a reopened or escalated incident has its deadline in the past.
             let since = open_since(incident, &deadline).unwrap_or(now);
             alerts.push(alert(incident, deadline, since));
         }

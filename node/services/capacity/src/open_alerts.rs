@@ -33,6 +33,7 @@ impl OpenAlerts {
 /// Returns the alert as it is sent once it has ended.
 fn end(mut alert: Alert, at: Timestamp) -> Alert {
     if alert.ended.is_none() {
+        // For example, `forecast.critical` becomes `forecast.ended`.
         let (event_type, _) = &mut alert.event;
         let group = event_type.split('.').next().unwrap_or_default();
         *event_type = format!("{group}.ended");

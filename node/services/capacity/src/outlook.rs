@@ -1,4 +1,7 @@
 //! Decides what follows from the forecast of one of the cluster's totals.
+//!
+//! A critical window is a period for which unusually high values are forecast. Only a forecast that
+//! beats the seasonal naive one, which repeats the past, is acted on.
 
 use domain::{Severity, Timestamp};
 use forecast::skill::Skill;
@@ -76,6 +79,7 @@ impl Prospect {
         let forecast = &self.trusted.as_ref()?.forecast;
         let first = forecast.step_of(now)?;
         let last = forecast.step_of(now.plus_secs(secs))?;
+        // The first band is the 80% prediction interval by default.
         let high = forecast.bands.first()?.high.get(first..=last)?;
         Some(high.iter().copied().fold(0.0, f64::max) / f64::from(forecast.step_secs))
     }

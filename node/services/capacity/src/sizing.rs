@@ -58,8 +58,8 @@ impl Trend {
         Some(covariance / variance)
     }
 
-    /// Returns the value `ahead` from now if it is rising, and otherwise the latest one. It at most
-    /// doubles, because a step up is no ramp.
+    /// Returns the value `ahead` from now if it is rising, and otherwise the latest one. The result
+    /// is at most twice the latest, because a single jump also gives a steep slope.
     pub fn rising_to(&self, ahead: Duration) -> f64 {
         let rise = self.slope().unwrap_or(0.0) * ahead.as_secs_f64();
         self.latest() + rise.clamp(0.0, self.latest())

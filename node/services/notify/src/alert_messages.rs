@@ -1,4 +1,8 @@
 //! Decides which message about an alert a channel is due.
+//!
+//! An alert is a condition other than an attack, such as a silent log source. It is presented as a
+//! finding, so that it can use the formats and the delivery state of findings. In its delivery
+//! entry, `notified_at` is the start of the occurrence, and `at` is the time of the last message.
 
 use super::alerts::{Alert, AlertKind};
 use super::change::FindingUpdate;
@@ -17,13 +21,14 @@ impl Alert {
         finding.entity = self.entity();
         finding.class = FindingClass::Anomaly;
         finding.severity = self.severity;
-        // The negative number distinguishes the ID from that of any hour.
+        // A real finding has its hour here. The start is negated, so that the IDs cannot collide.
         finding.id = FindingId::new(&finding.entity, finding.class, -since);
         finding.last_seen = self.ended.unwrap_or(self.since);
 
         let mut record = test_message::replicated(&finding);
         if let Some(wall) = self.ended {
             let mut triage = TriageState::default();
+            // This record is never replicated, so any replica will do for the stamp.
             let replica = Replica { node: 0, incarnation: 0 };
             let close = TriageUpdate { status: Some(TriageStatus::Closed), ..Default::default() };
             triage.apply(&close, Stamp { wall, counter: 0, replica });
@@ -38,7 +43,9 @@ impl Alert {
         let since = self.since.millis();
         let open = last.filter(|entry| !entry.state.is_closed());
 
-        // Each node dates a response target by itself, so there the times of the ends decide.
+        // Each node notices a response target at a different time, so `since` cannot be compared
+        // with the start that another sender recorded. Such an alert is new if it began after the
+        // last message, and it closes any occurrence that began before its end.
         let is_local = self.kind == AlertKind::ResponseTarget;
         let is_over = |entry: DeliveryEntry| {
             let time = if is_local { entry.at } else { entry.notified_at };
@@ -60,6 +67,7 @@ impl Alert {
             alert: Some(self.clone()),
             ..test_message::notice_about(&record, self.title.clone(), self.advice.clone())
         };
+        // Only an alert that had a message of its own is marked as a lead.
         let was_summarized = open.is_some_and(|entry| !entry.state.is_lead());
         Some(AlertMessage { notice, update: FindingUpdate::since(None, record), was_summarized })
     }

@@ -64,7 +64,8 @@ impl Alert {
         Entity::Source(self.name.as_str().into())
     }
 
-    /// Returns the alert's key in the delivery state. No finding has that hour.
+    /// Returns the alert's key in the delivery state, which is keyed by finding ID. The kind takes
+    /// the place of a finding's hour, with a value that no real hour has.
     pub(crate) fn key(&self) -> FindingId {
         FindingId::new(&self.entity(), FindingClass::Anomaly, i64::MIN + self.kind as i64)
     }

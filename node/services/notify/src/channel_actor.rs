@@ -28,6 +28,7 @@ pub struct ChannelActorStatus {
 pub struct ChannelActor {
     notifier: Arc<Notifier>,
     config: Arc<ChannelConfig>,
+    /// Present while this node is the sender, and has merged the delivery state of its peers.
     delivery: Option<DeliveryLoop>,
     /// The time at which the delivery state is merged with that of the peers again.
     refresh_at: Duration,
@@ -44,6 +45,7 @@ impl ChannelActor {
     async fn deliver(&mut self) -> Duration {
         let notifier = &self.notifier;
         let name = &self.config.name;
+        // A consumer fetches its messages through the API, so there is nothing to send.
         if let ChannelDriver::Consumer(_) = self.config.spec.target.driver() {
             notifier.set_progress(name, ChannelProgress::Fetched);
             return REFRESH_INTERVAL;

@@ -123,6 +123,7 @@ impl ChannelSpec {
         self.target.check(self.egress_policy())
     }
 
+    /// Returns the minimum severity of delivered findings, if the filter sets none.
     pub fn default_severity(&self) -> Severity {
         if self.target.is_human() { Severity::Medium } else { Severity::Informational }
     }
@@ -183,6 +184,7 @@ impl ChannelConfig {
 /// Describes a parse error without the parser's own message, which may quote secrets.
 pub fn describe_parse_error(error: &serde_json::Error) -> String {
     let text = error.to_string();
+    // Serde writes "missing field `url`" or "unknown field `ur`, expected `url` or `key`".
     let field = text.split('`').nth(1).filter(|_| text.starts_with("missing field"));
     let is_unknown = text.starts_with("unknown field") || text.starts_with("unknown variant");
     // The part after the input lists only the names in the schema.

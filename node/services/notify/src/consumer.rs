@@ -40,9 +40,11 @@ pub struct Consumer {
     hash: String,
     /// The acknowledged state, plus the messages in flight.
     state: DeliveryState,
+    /// The unacknowledged messages in sequence order. They never exceed one batch.
     in_flight: VecDeque<(FindingId, DeliveryEntry)>,
     /// The number of acknowledged messages, and so the sequence number of the last of them.
     acknowledged: u64,
+    /// The last request to deliver findings again that was applied to `state`.
     replay: Replay,
     /// The digest of the findings when nothing was left to send.
     idle_digest: Option<u64>,
@@ -103,6 +105,7 @@ impl Consumer {
 
         let mut found = self.pending_changes(room).await;
         if found.len() < room {
+            // Nothing else is pending. Pause in proportion to the scan, to bound its CPU share.
             self.idle_digest = Some(digest);
             self.next_scan = clock.now() + (clock.now() - started) * PAUSE_FACTOR;
         }
@@ -129,7 +132,8 @@ impl Consumer {
     fn mark_in_flight(&mut self, changes: &[FindingUpdate]) {
         let mut sent = DeliveryUpdate::default();
         for FindingUpdate { record, .. } in changes {
-            // The new entry must win a merge, even if an earlier clock was ahead.
+            // The later entry wins a merge, so exceed the known time even if its clock was ahead.
+            // An entry dated before the replay request would be replayed again.
             let after = self.state.get(record.id).map_or(0, |known| known.at + 1);
             let at = self.notifier.now().max(after).max(self.replay.requested_at);
             sent.findings.push((record.id, DeliveryEntry::new(record, at, at)));

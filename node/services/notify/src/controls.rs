@@ -18,7 +18,8 @@ pub struct Replay {
     pub requested_at: i64,
 }
 
-/// Flag names are no longer than channel names, so they hold a hash.
+/// Returns the name of a channel's flag. It holds a hash of the channel's name, because the name
+/// itself could exceed the length limit of flags.
 fn flag(channel: &str, control: &str) -> String {
     format!("{CHANNEL_FLAG_PREFIX}{control}.{:016x}", hash_bytes(channel.as_bytes()))
 }

@@ -1,5 +1,8 @@
 //! The delivery loop of one channel: find undelivered changes, send them and record them. It runs
 //! on one node at a time.
+//!
+//! A human channel gets one notice per incident, and a machine channel every change of a finding. A
+//! message that the service rejects is held: it stays pending while the others are sent.
 
 mod alerts;
 pub mod incident_notices;
@@ -51,6 +54,7 @@ impl RoundFailure {
 }
 
 struct RoundResult {
+    /// Whether nothing is left to send, apart from held messages.
     is_drained: bool,
     pause: Duration,
 }
@@ -89,11 +93,13 @@ pub struct DeliveryLoop {
     idle_digest: Option<u64>,
     /// Failures since the last success.
     failures: u32,
+    /// Never reset. Pending messages are rotated by it, so each failure puts another one first.
     total_failures: usize,
     rejections: Rejections,
     /// The IDs of failed messages on a human channel.
     failed: BTreeSet<String>,
-    /// The findings per message. A rejection halves it, and a success doubles it.
+    /// The findings per message, clamped to the channel's limit before use. A rejection halves it,
+    /// and a success doubles it.
     batch: usize,
     window: RateWindow,
     alerts: alerts::AlertDelivery,
@@ -141,6 +147,8 @@ impl DeliveryLoop {
         let notifier = Arc::clone(&self.notifier);
         let mut inputs = notifier.scan_inputs();
 
+        // A 410 is recorded with the time at which the channel was added, so adding it again lifts
+        // the stop.
         if self.state.gone() == Some(config.added) {
             let problem = "the endpoint returned 410 Gone: add the channel again to resume";
             notifier.update_status(&config.name, |status| status.problem = Some(problem.into()));
@@ -160,6 +168,7 @@ impl DeliveryLoop {
 
         let is_human = config.spec.target.is_human();
         let interval = if is_human { GROUPING_INTERVAL } else { SCAN_INTERVAL };
+        // The digest covers the inputs of a scan. While it equals `idle_digest`, none is needed.
         let mut digest = notifier.digest(&config.spec);
         let is_risk = matches!(config.spec.target.driver(), ChannelDriver::Risk(_));
         let mut snapshot = Arc::default();
@@ -242,6 +251,7 @@ impl DeliveryLoop {
     ) -> Result<RoundResult, RoundFailure> {
         let started = self.notifier.deps.clock.now();
         let (found, is_truncated) = self.changes().await;
+        // Pausing in proportion to the scan bounds its share of the CPU.
         let pause = (self.notifier.deps.clock.now() - started) * PAUSE_FACTOR;
         let (found, unwanted): (Vec<_>, Vec<_>) =
             found.into_iter().partition(|change| channel.subscribes_to(change.event()));
@@ -295,6 +305,8 @@ impl DeliveryLoop {
         held += rest.len();
         self.rejections.end_round(held, self.notifier.deps.clock.now());
         self.set_pending(held);
+        // A scan that reached its limit may have missed changes, so the next one starts at once.
+        // Held messages alone are no reason for that, since they must wait for their retry.
         let is_drained = !is_truncated && (held > 0 || found.len() < MAX_CHANGES_PER_SCAN);
         Ok(RoundResult { is_drained, pause: if is_drained { pause } else { Duration::ZERO } })
     }
@@ -457,7 +469,8 @@ impl DeliveryLoop {
     /// Records these states of findings as delivered.
     fn mark(&mut self, mut findings: Vec<(FindingId, DeliveryEntry)>) {
         for (id, entry) in &mut findings {
-            // The previous sender's clock may be ahead of this one.
+            // The later entry wins a merge, and the previous sender's clock may be ahead of this
+            // one. An entry dated before the replay request would be replayed again.
             let min_time = self.state.get(*id).map_or(0, |known| known.at + 1);
             entry.at = entry.at.max(min_time).max(self.replay.requested_at);
         }
@@ -545,6 +558,7 @@ async fn deliver(
         }
         match Arc::clone(client).send_detached(payload).await {
             Ok(response) => responses.push(response),
+            // A deliberate bug, enabled only to prove that the simulations detect it.
             Err(_) if is_live(Mutant::DeliveryNotRetried) => return SendOutcome::Accepted,
             Err(reason) => return redactor.apply(SendOutcome::Retry(reason, None)),
         }

@@ -13,8 +13,9 @@ use std::fmt::Write as _;
 const MAGIC: &str = "watchfire told";
 const FORMAT: u32 = 1;
 
-/// The parts of a finding whose change triggers a notification: severity, status and
-/// classification. They are packed into one byte, since there can be a million findings.
+/// The parts of a finding whose change triggers a notification. They are packed into one byte,
+/// since there can be a million findings: the severity in bits 0 to 2, the status in bits 3 and 4,
+/// the classification in bits 5 and 6, and the lead flag in bit 7.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct FindingState(u8);
 
@@ -78,7 +79,8 @@ impl FindingState {
     }
 }
 
-/// Returns the key of a host's or account's risk level. No finding has that hour.
+/// Returns the key of a host's or account's risk level. It is a finding ID with an impossible hour,
+/// so it cannot collide with a finding.
 pub fn risk_key(entity: &Entity) -> FindingId {
     FindingId::new(entity, FindingClass::Anomaly, i64::MAX)
 }
@@ -91,6 +93,7 @@ pub fn victim_key(finding: FindingId, victim: &str) -> FindingId {
 /// The delivered state of one finding. Times are in milliseconds, and the later entry wins a merge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct DeliveryEntry {
+    /// The time at which the entry was written. It comes first, so it decides the derived order.
     pub at: i64,
     /// The time of the last message; 0 for findings that predate the channel.
     #[serde(rename = "said")]
@@ -222,6 +225,7 @@ pub fn header() -> String {
     format!("{MAGIC} {FORMAT}\n")
 }
 
+/// Parses `FINDING_ID STATE AT NOTIFIED_AT`, in which the state is two hex digits.
 fn parse_entry(line: &str) -> Option<(FindingId, DeliveryEntry)> {
     let mut parts = line.split(' ');
     let id = parts.next()?.parse().ok()?;

@@ -46,8 +46,9 @@ pub struct ChannelFilter {
 }
 
 impl ChannelFilter {
-    /// Returns a predicate for findings. `default_severity` applies if the filter sets none. The
-    /// predicate does not borrow `filings`, so their lock need not be held during a scan.
+    /// Returns a predicate for findings, which ignores `query` and `hours`. `default_severity`
+    /// applies if the filter sets none. `filings` hold each finding's context, such as its zone.
+    /// The predicate does not borrow them, so their lock need not be held during a scan.
     pub fn matcher<'a>(
         &'a self,
         default_severity: Severity,
@@ -69,6 +70,7 @@ impl ChannelFilter {
         }
     }
 
+    /// Returns whether the filter may depend on a finding's context, and not only on its record.
     pub fn uses_context(&self) -> bool {
         self.query.is_some() || self.selectors().next().is_some()
     }
@@ -83,6 +85,7 @@ impl ChannelFilter {
         self.severity.is_none() && self.classes.is_empty() && !self.uses_context()
     }
 
+    /// Returns the entries of `about` that select by context, such as `zone=dmz`.
     fn selectors(&self) -> impl Iterator<Item = Selector> {
         self.about.iter().filter_map(|entry| Selector::parse(entry))
     }
@@ -172,6 +175,7 @@ impl ActiveHours {
         if self.from < self.to {
             return self.has_day(day) && (self.from..self.to).contains(&minute);
         }
+        // The hours span midnight, so the early part belongs to the previous day.
         (self.has_day(day) && minute >= self.from) || (self.has_day(day - 1) && minute < self.to)
     }
 }

@@ -31,7 +31,7 @@ struct RunningChannel {
 struct ChannelManager {
     notifier: Arc<Notifier>,
     running: BTreeMap<String, RunningChannel>,
-    /// The channels for which stored state was last retained.
+    /// The channels that existed at the last cleanup, which is skipped while they stay the same.
     retained: Option<Vec<String>>,
 }
 
@@ -112,6 +112,7 @@ impl Behavior for ChannelManager {
     fn start(&mut self, cx: &mut Context<NotifierMessage>) {
         cx.inbox().tick(SCAN_INTERVAL, || NotifierMessage::Reconcile);
         let Some(mut changes) = self.notifier.deps.view.changes() else { return };
+        // Also react to each change of the control log, with at most one such message queued.
         let mailbox = cx.inbox().credited(1);
         cx.spawn(async move {
             while changes.changed().await.is_ok() {

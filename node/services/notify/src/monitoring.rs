@@ -87,6 +87,7 @@ impl Notifier {
         let up_to_date = ChannelProgress::Delivered(self.scan_inputs());
         for name in self.committed_channels().into_keys().filter(|name| self.is_sender(name)) {
             let progress = lock(&self.progress).get(&name).copied();
+            // `Fetched` marks a consumer, which fetches its own messages and so has no backlog.
             if progress == Some(ChannelProgress::Fetched) || progress == Some(up_to_date) {
                 continue;
             }

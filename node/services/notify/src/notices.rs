@@ -150,6 +150,7 @@ impl TrackedFinding {
         })
     }
 
+    /// Returns whether new evidence has overtaken an analyst's decision since the last delivery.
     fn is_newly_overtaken(&self) -> bool {
         FindingState::from_record(&self.record).is_overtaken()
             && !self.delivered.is_some_and(|entry| entry.state.is_overtaken())
@@ -212,7 +213,8 @@ pub fn group(
     grouped
 }
 
-/// Returns a finding with its own severity, which grouping would otherwise raise twice.
+/// Returns a finding with its severity before escalation. Grouping applies the escalations, so it
+/// would otherwise raise the severity twice.
 fn unescalated(record: &ReplicatedFinding, escalations: &Escalations) -> Finding {
     let finding = record.to_finding();
     let severity =
@@ -284,6 +286,7 @@ impl NoticeContext<'_> {
             let severity = entry.state.severity();
             severities.push(severity);
 
+            // Rebuild the finding as it was notified, without the rise from an escalation.
             let own = unescalated(record, self.escalations);
             let is_escalated = self.escalations.get(record.id).is_some();
             let own_severity = if is_escalated { severity.min(own.severity) } else { severity };

@@ -116,7 +116,7 @@ impl Notifier {
 
     /// Returns the public keys of the channels that sign security events.
     pub fn signing_keys(&self) -> Vec<SigningKey> {
-        // Anyone may ask, and reading a channel takes a file and an RSA key.
+        // Cached, because anyone may request the keys, and each takes a file read and RSA parsing.
         let mut cached = lock(&self.signing_keys);
         let now = self.deps.clock.now();
         if now >= cached.expires_at {
@@ -259,6 +259,7 @@ impl Notifier {
         let mut state = self.with_store(move |store| store.load(&channel)).await?;
         let before = self.now() - PRUNE_AFTER_MS;
 
+        // Alerts and risk levels have entries too, under keys that look like finding IDs.
         let mut existing = BTreeSet::new();
         self.deps.findings.for_each(|record| _ = existing.insert(record.id)).await;
         existing.extend(self.alerts().iter().map(Alert::key));

@@ -53,7 +53,8 @@ impl From<&SourceAlert> for Alert {
 }
 
 impl SourceAlert {
-    /// A silent sender takes all of its hosts with it.
+    /// Returns high if the source is a whole sender, because all hosts that it forwards for are
+    /// then silent too.
     fn severity(&self) -> Severity {
         if self.source == self.sender { Severity::High } else { Severity::Medium }
     }

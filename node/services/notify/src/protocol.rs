@@ -168,6 +168,7 @@ pub enum ChannelDriver<'a> {
 
 /// A channel that notifies people of incidents.
 pub trait HumanChannel: Sync {
+    /// Returns the next payload or the outcome. It is called again after each response.
     fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep;
 
     /// Returns whether a message raises an alert that stays active until its incident is closed.
@@ -218,6 +219,7 @@ pub trait RiskChannel: Sync {
     fn step(&self, change: Option<&RiskChange>, ctx: DeliveryContext<'_>) -> DeliveryStep;
 }
 
+/// Implements `step` for a message that takes one request: sends it, then classifies the response.
 pub fn single_request(
     ctx: DeliveryContext<'_>,
     request: impl FnOnce() -> HttpRequest,

@@ -40,6 +40,7 @@ impl Redactor {
         redactor
     }
 
+    /// Adds the credential fields at any depth of `settings`, both plain and in Base64.
     fn add_fields(&mut self, settings: &serde_json::Value) {
         for (name, value) in settings.as_object().into_iter().flatten() {
             let is_secret = SECRET_FIELDS.iter().any(|ending| name.ends_with(ending));
@@ -73,7 +74,7 @@ impl Redactor {
     }
 
     fn clean(&self, mut text: String) -> String {
-        // Before cutting, which could leave the beginning of a secret.
+        // Redact before truncating, since a secret that is cut in half would not be found.
         for secret in &self.secrets {
             text = text.replace(secret, "[redacted]");
         }

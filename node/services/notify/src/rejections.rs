@@ -10,7 +10,8 @@ use domain::FindingId;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// One strike is no evidence: the first message of every outage follows an accepted one.
+/// A strike is a rejection directly after an accepted message. One is no evidence against the
+/// message, because every outage begins that way.
 const MAX_STRIKES: u8 = 2;
 
 /// Failed retries in a row after which a round stops retrying: the channel is still broken.
@@ -38,9 +39,11 @@ struct HeldMessage {
 #[derive(Debug, Default)]
 pub struct Rejections {
     held: BTreeMap<FindingId, HeldMessage>,
+    /// The number of rejections so far.
     turns: u64,
     /// Whether the service accepted the latest message.
     is_accepting: bool,
+    /// Rejections of held messages in this round, since the last accepted message.
     failed_retries: usize,
     /// Whether the current round had a rejection.
     has_rejection: bool,
@@ -73,6 +76,7 @@ impl Rejections {
         self.retry_at = Duration::ZERO;
     }
 
+    /// Records an accepted message. The channel evidently works, so held messages are due at once.
     pub fn accept(&mut self, ids: impl IntoIterator<Item = FindingId>) {
         for id in ids {
             self.held.remove(&id);

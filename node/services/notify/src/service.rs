@@ -52,6 +52,8 @@ impl Notifier {
         let visit = |record: &ReplicatedFinding| {
             let notified = assessment.map(|assessment| as_notified(record, None, assessment));
             let record = notified.as_deref().unwrap_or(record);
+            // Findings that the old filter matches keep their state. The others are marked as
+            // delivered, with 0 as the time of a message that was never sent.
             if matched.as_ref().is_none_or(|matched| !matched(record)) {
                 findings.push((record.id, DeliveryEntry::new(record, now, 0)));
             }

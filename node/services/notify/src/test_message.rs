@@ -43,6 +43,7 @@ pub fn record(now: Timestamp) -> ReplicatedFinding {
 
 pub fn notice(now: Timestamp) -> IncidentNotice {
     let notice = notice_about(&record(now), TITLE.into(), "No action is required.".into());
+    // `since` is part of the message ID, so each test gets a new one.
     IncidentNotice { since: now.millis(), ..notice }
 }
 

@@ -25,7 +25,8 @@ pub fn token_request(client: &OAuthClient) -> HttpRequest {
         .with_header("content-type", "application/x-www-form-urlencoded".into())
 }
 
-/// Returns the access token in a response, and the time after which to request a new one.
+/// Returns the access token in a response, and the time after which to request a new one: half its
+/// lifetime, so that it does not expire while in use.
 pub fn parse_token(response: &ChannelResponse) -> Result<(Secret, Duration), String> {
     let body: Value = serde_json::from_slice(&response.body).unwrap_or_default();
     let Some(token) = body["access_token"].as_str().filter(|_| response.status == 200) else {

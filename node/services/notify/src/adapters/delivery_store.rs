@@ -14,6 +14,7 @@ use tokio::task::JoinError;
 
 const DIR: &str = "notify";
 
+/// The extension of a state file, which records what a channel has been sent.
 const EXTENSION: &str = "told";
 
 /// The current delivery log. The next constant names the rotated one.
@@ -23,7 +24,7 @@ const ROTATED_LOG: &str = "log.1.jsonl";
 /// The size at which the log is rotated: about ten thousand messages.
 const MAX_LOG_BYTES: u64 = 2 << 20;
 
-/// The growth after which a state file is compacted.
+/// A state file is compacted once it exceeds twice its last compacted size plus this many bytes.
 const COMPACTION_SLACK: u64 = 1 << 20;
 
 /// The grace period before an unknown channel's state is deleted. The state is written before the
@@ -46,7 +47,8 @@ pub enum Error {
 /// The directory of delivery state. Writes are serialized.
 pub struct DeliveryStore {
     dir: PathBuf,
-    /// The size at which each file is next compacted.
+    /// The size at which each channel's state file is next compacted. This lock also serializes all
+    /// access to the delivery log.
     compact_at: Mutex<BTreeMap<String, u64>>,
 }
 
@@ -64,6 +66,7 @@ impl DeliveryStore {
         self.dir.join(format!("{channel}.{EXTENSION}"))
     }
 
+    /// Returns the file to which a channel of the type `file` delivers.
     pub fn findings_path(&self, channel: &str) -> PathBuf {
         self.dir.join(format!("{channel}.findings"))
     }
@@ -107,13 +110,15 @@ impl DeliveryStore {
         let limit = compact_at.get(channel).copied();
         let size = fs::metadata(&path).map(|file| file.len()).ok();
 
-        // The first append also checks that the file is readable.
+        // A channel has no limit until this process has rewritten its file. The first append
+        // therefore loads the file, which also checks that it is readable.
         let can_append = size.zip(limit).is_some_and(|(size, limit)| size <= limit);
         if !can_append {
             let mut state = self.load(channel)?;
             state.merge(update);
             return self.rewrite(&mut compact_at, channel, &state);
         }
+        // `false`: do not wait for the disk. A lost line only repeats a notification.
         sealed::append(&path, update.lines().as_bytes(), false).map_err(io_error(&path))
     }
 
@@ -134,6 +139,7 @@ impl DeliveryStore {
         }
     }
 
+    /// Appends to the delivery log without waiting for the disk. A full log is rotated first.
     pub fn log(&self, entries: &[DeliveryLogEntry]) -> Result<(), Error> {
         let _guard = lock(&self.compact_at);
         let path = self.dir.join(LOG);

@@ -36,9 +36,11 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 pub struct ChannelClient {
     allowed: EgressPolicy,
     tls: TlsOptions,
+    /// An error in building the HTTP client is reported by each request.
     agent: Result<ureq::Agent, String>,
     oauth: Option<OAuthClient>,
     token: Mutex<Option<CachedToken>>,
+    /// The destination of a channel of the type `file`.
     file: PathBuf,
     /// Runs before each delivery, because a permission can be withdrawn.
     check: Box<dyn Fn() -> Result<(), String> + Send + Sync>,
@@ -161,6 +163,7 @@ impl ChannelClient {
         let Some(client) = &self.oauth else { return Ok(None) };
         let mut cached = lock(&self.token);
         if cached.as_ref().is_none_or(|cached| platform::clock::instant() >= cached.replace_at) {
+            // The pin and the client certificate are for the channel's server, not for this one.
             let agent = http_client(self.allowed, self.tls.authorities_only())?;
             let response = self.exchange(&agent, &token_request(client));
             let response =
@@ -196,11 +199,12 @@ impl ChannelClient {
         let bearer = format!("Bearer {}", token.expose());
         let response =
             self.exchange(agent, &request.clone().with_header("authorization", bearer))?;
-        // The caller redacts only the secrets that it knows.
+        // The body may echo the token. The caller never sees the token, so it cannot redact it.
         let body = String::from_utf8_lossy(&response.body).replace(token.expose(), "[redacted]");
         Ok(ChannelResponse { body: body.into(), ..response })
     }
 
+    /// Sends one request. A response body that is too large or unreadable is returned as empty.
     fn exchange(
         &self,
         agent: &ureq::Agent,

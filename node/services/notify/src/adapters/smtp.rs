@@ -64,6 +64,8 @@ impl SmtpServer<'_> {
         Ok(ChannelResponse { status: ACCEPTED, retry_after: None, body })
     }
 
+    /// Sends an email on a new connection. A rejection with an SMTP code is a response, not an
+    /// error.
     fn send(&self, email: &Email, envelope: &Envelope) -> Result<ChannelResponse, String> {
         let sent = self.open(email).and_then(|mut connection| {
             connection.send(envelope, &email.text)?;

@@ -64,6 +64,7 @@ fn subject(entity: &Entity) -> (Value, &'static str) {
 /// Returns the payload of a risk level change event.
 fn risk_event(change: &RiskChange, principal: &str) -> Value {
     let RiskChange { risk, previous, .. } = change;
+    // A rise, or a first report, names the first contribution to the risk.
     let reason = match risk.parts.first() {
         Some(part) if *previous < Some(risk.level()) => part.title.as_str(),
         _ => "Findings were closed or have aged",
@@ -105,6 +106,7 @@ fn jwk(key: &KeyPair) -> SigningKey {
     let PublicKeyComponents::<Vec<u8>> { n, e } = key.public().into();
     let n = BASE64.encode(n);
     let e = BASE64.encode(e);
+    // RFC 7638 hashes exactly these members, in this order and without whitespace.
     let canonical = format!(r#"{{"e":"{e}","kty":"RSA","n":"{n}"}}"#);
     let kid = BASE64.encode(digest(&SHA256, canonical.as_bytes()));
     SigningKey { kid, kty: "RSA", alg: "RS256", usage: "sig", n, e }
@@ -123,6 +125,7 @@ impl CaepChannel {
         self.key_pair().as_ref().map(jwk)
     }
 
+    /// Returns the claims for a change. Without one, they are a verification event, used as a test.
     fn claims(&self, change: Option<&RiskChange>, ctx: DeliveryContext<'_>) -> Value {
         let (id, subject, events) = match change {
             None => {
@@ -178,6 +181,7 @@ impl NotificationChannel for CaepChannel {
         url_host(self.url.expose())
     }
 
+    /// Returns false, because release 0.1.0 does not know this type of channel.
     fn is_legacy(&self) -> bool {
         false
     }

@@ -29,6 +29,7 @@ impl NotificationChannel for ConsumerChannel {
         format!("API client {}", self.reader)
     }
 
+    /// Returns false, because release 0.1.0 does not know this type of channel.
     fn is_legacy(&self) -> bool {
         false
     }

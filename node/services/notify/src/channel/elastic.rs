@@ -103,6 +103,7 @@ impl MachineChannel for ElasticChannel {
         DEFAULT_BATCH
     }
 
+    /// Returns the bulk request on the first call, and the outcome once `ctx` has its response.
     fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
         if let Some(response) = ctx.responses.first() {
             return DeliveryStep::Done(match classify_response(response) {

@@ -48,6 +48,7 @@ impl MachineChannel for FileChannel {
     }
 
     fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
+        // The second call follows a successful write, which leaves an empty response.
         if !ctx.responses.is_empty() {
             return DeliveryStep::Done(SendOutcome::Accepted);
         }

@@ -88,8 +88,9 @@ impl JiraChannel {
         DeliveryStep::Send(Payload::Http(request.with_header("authorization", account)))
     }
 
-    /// Returns `outcome` unless the token is invalid. Jira treats a caller with an expired token
-    /// as anonymous: searches are empty and writes get 400. Only `myself` answers 401.
+    /// Returns `outcome` unless the token is invalid. Jira treats a caller with an expired token as
+    /// anonymous: searches are empty and writes get 400. Only the route `myself` answers 401, so it
+    /// is requested here if its response is still missing.
     fn unless_anonymous(
         &self,
         myself: Option<&ChannelResponse>,
@@ -144,8 +145,9 @@ impl JiraChannel {
         json!({ "fields": fields })
     }
 
-    /// Applies the closing transition. A failure is only logged, because a retry would repeat the
-    /// comment.
+    /// Lists the issue's transitions, then applies the closing one. `responses` are those to these
+    /// two requests. A failure counts as a partial success and is only logged, because a retry
+    /// would repeat the comment.
     fn close(&self, key: &str, responses: &[ChannelResponse]) -> DeliveryStep {
         let Some(name) = &self.transition else { return DeliveryStep::Done(SendOutcome::Accepted) };
         let path = format!("issue/{key}/transitions");
@@ -174,7 +176,7 @@ impl JiraChannel {
     }
 }
 
-/// Returns the label that identifies an incident's issue.
+/// Returns the label of an incident's issue. `lead` is the finding that identifies the incident.
 fn label(notice: &IncidentNotice) -> String {
     format!("watchfire-{}", notice.lead)
 }
@@ -227,13 +229,16 @@ impl NotificationChannel for JiraChannel {
         format!("{}, project {}", url_host(&self.url), self.project)
     }
 
+    /// Returns whether release 0.1.0, which lacks these options, can read the settings.
     fn is_legacy(&self) -> bool {
         !self.data_center && self.fields.is_empty() && self.transition.is_none()
     }
 }
 
 impl HumanChannel for JiraChannel {
-    /// Searches for an existing issue first, since an earlier response may have been lost.
+    /// Returns the next request, given the responses so far. It searches for the incident's issue
+    /// first, since an earlier response may have been lost. Then it creates the issue or comments
+    /// on it, and closes it if the incident is closed.
     fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep {
         let [found, rest @ ..] = ctx.responses else {
             let jql = format!("project = \"{}\" AND labels = \"{}\"", self.project, label(notice));
@@ -251,9 +256,11 @@ impl HumanChannel for JiraChannel {
             key.filter(|key| key.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_".contains(&b)));
 
         match (key, rest) {
+            // There is no issue to close, unless an expired token has hidden it.
             (None, _) if notice.reason == NoticeReason::Closed => {
                 self.unless_anonymous(rest.first(), SendOutcome::Accepted)
             }
+            // This is the incident's first notice, so an earlier attempt has created the issue.
             (Some(_), _) if notice.reason == NoticeReason::New && notice.since == 0 => {
                 DeliveryStep::Done(SendOutcome::Accepted)
             }

@@ -152,12 +152,14 @@ impl NotificationChannel for MailChannel {
         self.oauth.clone()
     }
 
+    /// Returns whether release 0.1.0, which lacks these options, can read the settings.
     fn is_legacy(&self) -> bool {
         self.oauth.is_none() && self.greeting.is_none()
     }
 }
 
 impl HumanChannel for MailChannel {
+    /// Returns the email on the first call, and the outcome once `ctx` has the server's reply.
     fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep {
         let Some(ChannelResponse { status, body, .. }) = ctx.responses.first() else {
             return match self.build_email(notice, ctx) {
@@ -171,7 +173,8 @@ impl HumanChannel for MailChannel {
             200..300 if body.is_empty() => SendOutcome::Accepted,
             // The body names the recipients that were rejected.
             200..300 => SendOutcome::Partial(vec![(0, String::from_utf8_lossy(body).into_owned())]),
-            // Too large or spam, but also a full mailbox or a relay that denies access.
+            // The message may be at fault (too large, spam), or the channel (a full mailbox, a
+            // relay that denies access). The delivery loop finds out which.
             552 | 554 => SendOutcome::Refused(reason),
             _ => SendOutcome::Retry(reason, None),
         })

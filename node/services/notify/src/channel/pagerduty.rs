@@ -43,6 +43,7 @@ impl PagerDutyChannel {
     }
 
     fn body(&self, notice: &IncidentNotice) -> Value {
+        // The lead finding is the same in all notices about an incident.
         let key = format!("watchfire-{}", notice.lead);
         if notice.reason == NoticeReason::Closed {
             return json!({

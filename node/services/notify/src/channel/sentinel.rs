@@ -67,7 +67,7 @@ impl SentinelChannel {
     fn row(&self, change: &FindingUpdate, ctx: DeliveryContext<'_>) -> Value {
         let record = &change.record;
         json!({
-            // Azure replaces a time that is more than two days old.
+            // The time of sending, because Azure would replace a time more than two days old.
             "TimeGenerated": time(ctx.now),
             "MessageId": change.id(),
             "FindingId": record.id,
@@ -122,6 +122,7 @@ impl NotificationChannel for SentinelChannel {
         })
     }
 
+    /// Returns false, because release 0.1.0 does not know this type of channel.
     fn is_legacy(&self) -> bool {
         false
     }

@@ -77,6 +77,7 @@ impl NotificationChannel for SplunkChannel {
         url_host(&self.url)
     }
 
+    /// Returns whether release 0.1.0, which lacks this option, can read the settings.
     fn is_legacy(&self) -> bool {
         self.format.is_none()
     }
@@ -87,6 +88,7 @@ impl MachineChannel for SplunkChannel {
         DEFAULT_BATCH
     }
 
+    /// Returns the request on the first call, and the outcome once `ctx` has its response.
     fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
         if let Some(response) = ctx.responses.first() {
             let json: Value = serde_json::from_slice(&response.body).unwrap_or_default();

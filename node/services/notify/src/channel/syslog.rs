@@ -62,6 +62,7 @@ impl SyslogChannel {
     }
 }
 
+/// Formats `<PRI>1 TIME HOST APP PROCID MSGID DATA TEXT`, with `-` for the absent fields.
 fn message(text: &str, severity: Severity, ctx: DeliveryContext<'_>) -> String {
     let severity = match severity {
         Severity::Critical => 2,
@@ -88,6 +89,7 @@ impl NotificationChannel for SyslogChannel {
         self.server.clone()
     }
 
+    /// Returns whether release 0.1.0, which lacks this option, can read the settings.
     fn is_legacy(&self) -> bool {
         self.framing.is_none()
     }
@@ -99,6 +101,7 @@ impl MachineChannel for SyslogChannel {
     }
 
     fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
+        // The second call follows a successful write, which leaves an empty response.
         if !ctx.responses.is_empty() {
             return DeliveryStep::Done(SendOutcome::Accepted);
         }

@@ -87,10 +87,12 @@ pub struct WebhookChannel {
     pub events: Vec<String>,
 }
 
+/// Formats random bytes as the signing secret of a new channel.
 pub fn secret(random: &[u8; 32]) -> String {
     format!("{SECRET_PREFIX}{}", STANDARD.encode(random))
 }
 
+/// Returns the `webhook-signature` header of message `id`, sent `at` this Unix time in seconds.
 fn sign(key: &[u8], id: &str, at: i64, body: &[u8]) -> String {
     let mut signed = format!("{id}.{at}.").into_bytes();
     signed.extend(body);
@@ -103,11 +105,13 @@ impl WebhookChannel {
         Self { url, secret, authentication: None, events: Vec::new() }
     }
 
+    /// Decodes the signing key, or returns `None` if the secret is malformed.
     fn key(&self) -> Option<Vec<u8>> {
         let bytes = STANDARD.decode(self.secret.expose().strip_prefix(SECRET_PREFIX)?).ok()?;
         KEY_BYTES.contains(&bytes.len()).then_some(bytes)
     }
 
+    /// Builds the signed request for an event of type `kind`. Receivers recognize a retry by `id`.
     fn request(
         &self,
         id: String,
@@ -122,6 +126,8 @@ impl WebhookChannel {
         }
 
         let at = ctx.now.secs();
+        // The empty key is never used: `check` rejects a malformed secret whenever a channel is
+        // added or loaded.
         let signature = sign(&self.key().unwrap_or_default(), &id, at, &request.body);
         request
             .with_header("webhook-id", id)
@@ -156,6 +162,8 @@ impl NotificationChannel for WebhookChannel {
         url_host(self.url.expose())
     }
 
+    /// Returns whether release 0.1.0, which lacks these options, can read the settings. Other
+    /// settings are refused until all nodes are upgraded.
     fn is_legacy(&self) -> bool {
         self.authentication.is_none() && self.events.is_empty()
     }
@@ -166,13 +174,16 @@ impl MachineChannel for WebhookChannel {
         self.events.is_empty() || self.events.iter().any(|pattern| matches_event(pattern, event))
     }
 
+    /// Returns the request on the first call, and the outcome once `ctx` has its response.
     fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
         let data = |change: &FindingUpdate| json!(FindingView::from(&change.record));
         single_request(ctx, || match changes {
+            // A channel that is configured for batches gets even a single change as a batch.
             [change] if !ctx.is_batched => {
                 self.request(change.id(), change.event(), &data(change), ctx)
             }
             _ => {
+                // The ID depends only on the changes, so a retry of the same batch repeats it.
                 let ids: String = changes.iter().map(FindingUpdate::id).collect();
                 let id = format!("batch-{}", &blake3::hash(ids.as_bytes()).to_hex()[..32]);
                 let item = |change: &FindingUpdate| {
@@ -184,6 +195,8 @@ impl MachineChannel for WebhookChannel {
         })
     }
 
+    /// Sends an alert, such as a silent log source, as its own type of event. `change` describes
+    /// the alert as a finding, and only supplies the message ID.
     fn alert_step(
         &self,
         alert: &Alert,

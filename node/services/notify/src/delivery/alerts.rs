@@ -1,5 +1,5 @@
-//! Delivers the messages about alerts. They have their own rate limit and backoff, so that
-//! they cannot hold up findings.
+//! Delivers the messages about alerts, which are conditions other than attacks, such as a silent
+//! log source. They have their own rate limit and backoff, so that they cannot hold up findings.
 
 use super::{DeliveryLoop, RateWindow, RoundFailure, backoff, new_client};
 use crate::alert_messages::AlertMessage;
@@ -25,7 +25,8 @@ pub(super) struct AlertDelivery {
     window: RateWindow,
 }
 
-/// Returns a notice's entries with the lead flag, without which the alert's end is not sent.
+/// Returns a notice's delivery entries with the lead flag. It records that the alert was not just
+/// part of a summary, so that its end is sent too.
 fn lead_entries(notice: &IncidentNotice) -> Vec<(FindingId, DeliveryEntry)> {
     let mut marks = notice.marks.clone();
     for (_, entry) in &mut marks {
@@ -115,7 +116,8 @@ impl DeliveryLoop {
         messages: Vec<AlertMessage>,
     ) -> Result<(), RoundFailure> {
         let mut notices: Vec<_> = messages.into_iter().map(|message| message.notice).collect();
-        // A summary is about one kind, so the others wait for the next round.
+        // Notices over the rate limit become one summary, which can name only one kind of alert. So
+        // send one kind per round, and prefer a kind that has a new alert.
         let kind = |notice: &IncidentNotice| notice.alert.as_ref().map(|alert| alert.kind);
         let urgent = notices.iter().min_by_key(|notice| notice.reason == NoticeReason::Closed);
         let urgent_kind = urgent.and_then(kind);
@@ -154,6 +156,8 @@ impl DeliveryLoop {
         Ok(())
     }
 
+    /// Logs an accepted message and marks it as delivered. Any other outcome fails the round, so a
+    /// rejected alert is retried and never dropped.
     fn record_alert(
         &mut self,
         notice: &IncidentNotice,

@@ -15,8 +15,9 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Returns a finding with the severity that people know it by. A false positive has no escalation,
-/// but its closing must still pass the filter that its opening did.
+/// Returns a finding with the severity that people are told: lowered for background, and raised by
+/// an escalation. A closed finding keeps at least its delivered severity. Otherwise a false
+/// positive, which loses its escalation, could fall below the filter and its closing go unreported.
 pub fn as_notified<'a>(
     record: &'a ReplicatedFinding,
     delivered: Option<DeliveryEntry>,
@@ -38,6 +39,8 @@ pub fn as_notified<'a>(
     record
 }
 
+/// Returns whether a finding counts as low because it is background: failed guessing or scanning
+/// from outside.
 fn is_demoted(record: &ReplicatedFinding, assessment: &Assessment) -> bool {
     use FindingClass::{Anomaly, BruteForce, Scan};
 
@@ -60,6 +63,7 @@ impl DeliveryLoop {
         let escalations = &snapshot.assessment.escalations;
         let grouped = group(&candidates, &self.state, &filings, escalations, self.notifier.now());
         let pause = (clock.now() - started) * PAUSE_FACTOR;
+        // These findings add nothing to an earlier notice, so they need no message.
         self.mark(grouped.silent);
 
         self.window.restart_if_elapsed(clock.now());
@@ -72,6 +76,7 @@ impl DeliveryLoop {
         });
         let covered: usize = notices.iter().map(IncidentNotice::incident_count).sum();
 
+        // Counts the rejected notices, which stay pending for a retry.
         let mut held = 0;
         let mut pending = total;
         for notice in notices {
@@ -83,6 +88,7 @@ impl DeliveryLoop {
 
             let id = notice.id();
             let summary = notice.title();
+            // The marks also have keys for victims, but only findings have a trace.
             let findings = notice
                 .marks
                 .iter()
@@ -142,6 +148,7 @@ impl DeliveryLoop {
         let mut best: BTreeMap<(bool, FindingRank), TrackedFinding> = BTreeMap::new();
         let visit = |record: &ReplicatedFinding| {
             let entry = state.get(record.id);
+            // Hold back a new finding that resembles false positives.
             if entry.is_none() && matches(record) && assessment.may_be_noise(record) {
                 return;
             }

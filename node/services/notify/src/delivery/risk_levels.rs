@@ -28,7 +28,8 @@ impl DeliveryLoop {
             }
         }
 
-        // An address that was reported before its host's name was known must fall again, too.
+        // The index lists a host under its name once that is known. If its address was reported
+        // earlier, keep updating the address too, or the receiver would never see it fall.
         for (address, host) in index.renamed() {
             if self.state.get(risk_key(address)).is_some() {
                 let level = index.risk(host, now).level();
@@ -49,6 +50,7 @@ impl DeliveryLoop {
     ) -> Option<RiskChange> {
         let key = risk_key(entity);
         let sent = self.state.get(key);
+        // The delivery state stores a level as the corresponding severity.
         let previous = sent.and_then(|sent| {
             [RiskLevel::Low, RiskLevel::Medium, RiskLevel::High]
                 .into_iter()
@@ -58,6 +60,7 @@ impl DeliveryLoop {
             return None;
         }
 
+        // This makes the ID the same on retries, but new when a level is reached again.
         let last_sent_at = sent.map_or(self.config.added, |sent| sent.at);
         Some(RiskChange {
             id: format!("{key}-{last_sent_at:x}-{}", level.name()),
