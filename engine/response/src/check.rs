@@ -79,6 +79,7 @@ impl Diagnostics {
         self.add(ProblemLevel::Error, pointer, text);
     }
 
+    /// Reports a deviation from the standard: an error in a strict check, a warning in an import.
     fn violation(&mut self, pointer: String, text: impl Into<String>) {
         self.add(self.schema_level, pointer, text);
     }

@@ -75,6 +75,7 @@ pub(crate) enum Test {
     Exists(Operand),
     /// A bare operand, which holds if its value is `true`.
     Truthy(Operand),
+    /// The right side has several operands only for `IN`.
     Compare(Operand, Operator, Vec<Operand>),
 }
 
@@ -133,6 +134,7 @@ impl Operand {
                         variable.ok_or_else(|| values::Error::Undeclared((*name).to_owned()))?;
                     let Some(value) = &variable.value else { return Ok(None) };
                     resolved.text.push_str(value);
+                    // Only an operand that is just one variable has that variable's type.
                     if pieces.len() == 1 {
                         resolved.kind.clone_from(&variable.kind);
                     }

@@ -90,6 +90,7 @@ pub struct Variable {
     pub value: Option<String>,
     #[serde(default)]
     pub constant: bool,
+    /// Whether the value is an input, supplied when the playbook is started.
     #[serde(default)]
     pub external: bool,
 }

@@ -126,6 +126,7 @@ pub struct Run {
     id: Text,
     /// The top-level playbook and all playbooks that it calls.
     playbooks: BTreeMap<String, Arc<Playbook>>,
+    /// Never empty: the first is that of the top-level playbook.
     scopes: Vec<Scope>,
     /// In start order, so a parent precedes its children.
     tasks: Vec<StepTask>,
@@ -159,6 +160,7 @@ impl Run {
             RunInput::UndoFailed { key, reason } => self.on_undone(now, &key, Some(reason)),
             RunInput::Stopped { by } => self.stop(now, by),
             RunInput::Restarted => {
+                // The caller's timer is lost, so forget it in order to request it again.
                 self.wake = None;
                 self.resume(now);
                 effects = self.pending_effects();
@@ -231,6 +233,7 @@ impl Run {
         self.playbooks().find(|candidate| candidate.id == playbook)?.workflow.get(step)
     }
 
+    /// Requests a wake-up at the earliest deadline, unless that is already requested.
     fn schedule_wake(&mut self, effects: &mut Vec<RunEffect>) {
         let tasks = self.tasks.iter().filter_map(StepTask::deadline);
         let undoing = self.actions.iter().filter_map(IssuedAction::undo_deadline);

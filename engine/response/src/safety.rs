@@ -219,6 +219,7 @@ impl SafetyPolicy {
         Ok(())
     }
 
+    /// Fails if `network` is larger than a response may affect.
     pub(crate) fn check_size(&self, network: IpNet) -> Result<(), PolicyViolation> {
         let (field, prefix) = match network {
             IpNet::V4(_) => ("ipv4_prefix", self.ipv4_prefix),
@@ -237,6 +238,7 @@ impl SafetyPolicy {
         self.check_resolved(&resource)
     }
 
+    /// Fails while a protected name is unresolved, since any address could belong to it.
     fn check_resolved(&self, resource: &AffectedResource) -> Result<(), PolicyViolation> {
         let Some(name) = self.unresolved.clone() else { return Ok(()) };
         Err(PolicyViolation::Unresolved { resource: resource.to_string(), name })
@@ -247,6 +249,7 @@ impl SafetyPolicy {
         resource: &AffectedResource,
         network: IpNet,
     ) -> Result<(), PolicyViolation> {
+        // An IPv6 network may embed an IPv4 one, which must pass too.
         for network in address::aliases(network) {
             self.check_size(network)?;
             if let Some((entry, description)) = address::find_reserved(network) {

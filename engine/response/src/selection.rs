@@ -62,6 +62,7 @@ impl Criticality {
         }
     }
 
+    /// Returns the highest playbook impact, from 0 to 100, that is acceptable for such an asset.
     pub const fn max_impact(self) -> u8 {
         match self {
             Self::Low => 100,
@@ -148,7 +149,9 @@ pub fn rank(
     ranking
 }
 
-/// Returns the cost of a response, relative to the value of a successful one.
+/// Returns the cost of a response, relative to the value of a successful one: the sum of analyst
+/// time, business impact and delay. The weight is capped for the delay, which therefore stays below
+/// its limit.
 fn cost(case: &ResponseCase, candidate: &Candidate, minutes: f64) -> f64 {
     let weight = case.criticality.weight();
     HOUR_COST * candidate.claims.hours

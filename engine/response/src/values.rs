@@ -165,6 +165,7 @@ fn trailing_name(text: &str) -> Option<&str> {
     (name.len() > "____".len() && name.ends_with("__")).then_some(name)
 }
 
+/// Returns the names of the variables that a template refers to.
 pub fn names(text: &str) -> impl Iterator<Item = &str> {
     segments(text).into_iter().filter_map(|segment| match segment {
         Segment::Value(name) => Some(name),

@@ -96,13 +96,16 @@ impl Accounts {
         reconcile(&reconciler, &self.place.classify_replies(replies))
     }
 
+    /// Returns the request that runs the script. `changes` is false if it only reads.
     fn run(&self, verb: &str, key: &ActionKey, account: &str, changes: bool) -> IoRequest {
+        // `sh -c` takes the word after the script as `$0`.
         let words = ["sh", "-c", SCRIPT, "watchfire", verb, &self.dir, key.as_str(), account];
         let words = words.into_iter().map(String::from);
         self.place.run(self.program.iter().cloned().chain(words).collect(), String::new(), changes)
     }
 }
 
+/// Parses the output of `look`, which is two words such as `owner locked`.
 fn parse_state(reply: &IoReply) -> Result<LockState, String> {
     let [owner, state] = reply.output()?.split_whitespace().collect::<Vec<_>>()[..] else {
         return Err("unexpected output from the account lock script".to_owned());
@@ -128,6 +131,7 @@ impl Reconciler<LockState, ()> for Lock<'_> {
 
     fn outcome(&self, observed: &LockState) -> Option<()> {
         let LockState { is_owner, is_locked } = *observed;
+        // After a release, the account stays locked if other action requests own a lock too.
         let is_done = if self.should_lock { is_owner && is_locked } else { !is_owner };
         is_done.then_some(())
     }

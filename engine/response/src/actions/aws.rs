@@ -97,6 +97,7 @@ impl ActuatorDriver for Aws {
         self.endpoint.as_deref().map(Endpoint::Url)
     }
 
+    /// An error completes the sentence "integration NAME cannot …".
     fn plan(&self, command: &OpenC2Command, _: u32) -> PlanResult {
         if command.seconds.is_some() {
             return Err(

@@ -161,6 +161,7 @@ impl Crowdsec {
         self.remove(&format!("{value}&scope={scope}"), &format!("{value}&scopes={scope}"), replies)
     }
 
+    /// Deletes the decisions that `delete_filter` selects, and verifies that with `find_filter`.
     fn remove(&self, find_filter: &str, delete_filter: &str, replies: &[IoReply]) -> Progress<()> {
         self.with_token(replies, |token, replies| {
             reconcile(&Remove { server: self, token, find_filter, delete_filter }, replies)
@@ -190,6 +191,7 @@ impl Crowdsec {
         }
     }
 
+    /// Builds an API request. `mutates` is set if it changes decisions, which a dry run must not.
     fn request(
         &self,
         method: &str,
@@ -257,6 +259,7 @@ fn escape(text: &str) -> String {
 
 impl Decisions {
     fn read(reply: &IoReply) -> Result<Self, String> {
+        // An empty list may arrive as `null`.
         let alerts: Option<Vec<Value>> = serde_json::from_str(reply.output()?)
             .map_err(|error| format!("cannot parse the CrowdSec alert list: {error}"))?;
         let alerts = alerts.unwrap_or_default();
@@ -297,6 +300,7 @@ fn parse_duration(duration: &str) -> Option<f64> {
     Some(sign * sum)
 }
 
+/// Creates a ban unless it exists. Its outcome is the number of seconds remaining.
 struct Put<'a> {
     server: &'a Crowdsec,
     token: &'a str,

@@ -43,6 +43,7 @@ pub struct ActionExecution {
     done: usize,
     effects: Vec<AppliedEffect>,
     planned: Vec<IoRequest>,
+    /// The replies of the current task only.
     replies: Vec<IoReply>,
     direction: Direction,
 }
@@ -168,7 +169,7 @@ impl ActionExecution {
         None
     }
 
-    /// Advances the undo, in reverse task order.
+    /// Advances the undo, in reverse task order. Returns `None` if the caller should loop again.
     fn roll_back(&mut self) -> Option<ExecutionStep> {
         let Some(last) = self.done.checked_sub(1) else {
             return Some(match std::mem::take(&mut self.direction) {

@@ -106,6 +106,7 @@ impl HttpCall {
     fn redact(&self, error: &str) -> String {
         let after_scheme = self.url.split_once("://").map_or("", |(_, rest)| rest);
         let secret = after_scheme.find(['/', '?']).map_or("", |at| &after_scheme[at..]);
+        // A path of just `/` is no secret, and would match every slash in the error.
         let parts = secret.split('?').filter(|part| part.len() > 1);
         parts.fold(redact_urls(error), |error, part| error.replace(part, "…"))
     }
@@ -150,6 +151,7 @@ impl Operation for HttpCall {
         })
     }
 
+    /// A read leaves nothing to undo. Any other request is irreversible, which `None` stands for.
     fn undo(&self, _: &UndoAttempt<'_>, _: &[IoReply]) -> Option<Progress<()>> {
         (!self.is_mutating()).then_some(Progress::Done(()))
     }
@@ -204,6 +206,7 @@ fn validate_url(url: String) -> Result<String, String> {
     }
 }
 
+/// Builds `scheme://host:port` for a server that has a name or address, but no URL.
 fn origin(server: &Target) -> Result<Option<String>, String> {
     let Some(host) = host(server)? else { return Ok(None) };
     let host = if host.parse::<Ipv6Addr>().is_ok() { format!("[{host}]") } else { host };

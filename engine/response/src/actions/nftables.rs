@@ -155,6 +155,7 @@ impl Nftables {
         reconcile(&Remove { firewall: self, key, rule }, &self.place.classify_replies(replies))
     }
 
+    /// Returns the request that runs `nft`. `mutates` is set if it changes the firewall.
     fn run(&self, arguments: &[&str], input: String, mutates: bool) -> IoRequest {
         let arguments = arguments.iter().map(|argument| (*argument).to_owned());
         self.place.run(self.program.iter().cloned().chain(arguments).collect(), input, mutates)
@@ -169,6 +170,7 @@ impl Nftables {
     }
 }
 
+/// Makes `key` an owner of an enforced rule. Its outcome is the number of seconds remaining.
 struct Put<'a> {
     firewall: &'a Nftables,
     key: &'a ActionKey,
@@ -190,6 +192,7 @@ impl Reconciler<Table, u32> for Put<'_> {
     }
 
     fn change(&self, observed: &Table) -> Result<IoRequest, String> {
+        // The key may own the rule without it being enforced, in which case its entry is replaced.
         let removed = observed.owners_of(self.rule, Some(self.key));
         let added = Some(NewOwner { key: self.key, seconds: self.seconds });
         Ok(self.firewall.change(observed, &Change { rule: self.rule, removed, added }))

@@ -17,8 +17,8 @@ const NUMBERED_PROFILES: [&str; 2] = ["pf", "slpf"];
 /// Extension target for an account, which OpenC2 does not define.
 const ACCOUNT: &str = "x-watchfire:account";
 
-/// Extension target for the traffic above a rate. As an argument of `deny`, an actuator that does
-/// not know it could ignore it and block the victim.
+/// Extension target for the traffic above a rate. If the rate were an argument of `deny` instead,
+/// an actuator that does not know it could ignore it, and block all traffic to the victim.
 const RATE_LIMIT: &str = "x-watchfire:rate_limit";
 
 /// The highest rate limit, in packets per second. The kernel counts whole nanoseconds per packet.
@@ -67,6 +67,7 @@ fn command(message: &Value) -> &Value {
 }
 
 impl OpenC2Command {
+    /// Parses a command such as `{"action": "deny", "target": {"ipv4_net": "203.0.113.7"}}`.
     pub fn parse(content: &str, now: Timestamp) -> Result<Self, String> {
         let message: Value = serde_json::from_str(content)
             .map_err(|error| format!("the OpenC2 command is not valid JSON: {error}"))?;
@@ -179,6 +180,7 @@ fn protocol(name: &str) -> Option<Protocol> {
 fn seconds(command: &Value, now: Timestamp) -> Result<Option<u32>, String> {
     let args = &command["args"];
     let start = args["start_time"].as_i64().unwrap_or_else(|| now.millis());
+    // A start within the next second counts as immediate.
     if start > now.millis() + 1_000 {
         return Err("an OpenC2 start_time in the future is not supported".to_owned());
     }
@@ -194,6 +196,7 @@ fn seconds(command: &Value, now: Timestamp) -> Result<Option<u32>, String> {
 
 const REQUEST_ID: &str = "x-request-id";
 
+/// A command for an external actuator, as an HTTP request and parsed for the safety policy.
 pub(super) struct OpenC2Call {
     pub call: HttpCall,
     pub command: OpenC2Command,
@@ -214,6 +217,7 @@ impl Operation for OpenC2Call {
     fn check(&self, policy: &SafetyPolicy) -> Result<(), PolicyViolation> {
         let check_host = |name: &String| policy.check(&AffectedResource::Host(name.into()));
         match (self.command.action, &self.command.subject) {
+            // These actions cut nothing off, and an unknown target cannot be checked.
             (OpenC2Action::Delete | OpenC2Action::Query, _) | (_, OpenC2Target::Other) => Ok(()),
             (OpenC2Action::Allow, OpenC2Target::Traffic(traffic)) => {
                 traffic.check(policy, FirewallVerdict::Allow)
@@ -298,6 +302,7 @@ pub fn undo(call: &HttpCall, profile: &str, number: u64, replies: &[IoReply]) ->
     if replies.first().is_some_and(|reply| response(reply.text())["status"] == 404) {
         return Progress::Done(());
     }
+    // `false`: not marked as a retry, which would keep a POST from being sent.
     send(&delete_call(call, profile, number), false, replies).map(|_| ())
 }
 

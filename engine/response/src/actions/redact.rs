@@ -9,6 +9,7 @@ pub fn redact_urls(text: &str) -> String {
         let (url, tail) = after.split_at(after.find(char::is_whitespace).unwrap_or(after.len()));
         let (authority, path) = url.split_at(url.find(['/', '\\', '?', '#']).unwrap_or(url.len()));
         let server = authority.rsplit('@').next().unwrap_or_default();
+        // A lone `/` hides nothing, so it stays.
         let path = if path.len() > 1 { "/…" } else { path };
         redacted.extend([before, "://", server, path]);
         rest = tail;

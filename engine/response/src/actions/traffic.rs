@@ -130,6 +130,7 @@ impl Traffic {
         let check_end = |end: Option<Ipv4Net>| check(end.unwrap_or_default().into());
         match (check_end(connection.source), check_end(connection.destination)) {
             (Ok(()), _) | (_, Ok(())) => Ok(()),
+            // Both ends fail. Report the one that the playbook specified.
             (_, Err(violation)) if connection.source.is_none() => Err(violation),
             (Err(violation), _) => Err(violation),
         }

@@ -143,6 +143,7 @@ impl StepChecker<'_, '_> {
                 self.check_loop(&names, on_true);
             }
             StepKind::SwitchCondition { switch, .. } => {
+                // A switch may name its variable as `__name__` or `__name__:value`.
                 let name = switch.strip_suffix(":value").unwrap_or(switch);
                 self.check_declared("switch", [name]);
             }
@@ -227,6 +228,7 @@ impl StepChecker<'_, '_> {
         }
     }
 
+    /// Checks a command. `index` locates it in diagnostics: its position in the step, or `undo`.
     fn check_command(&mut self, index: &str, command: &Command) {
         let is_empty = |line: &TextCommand| line.command.is_empty() && line.command_b64.is_none();
         match command {

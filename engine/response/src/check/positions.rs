@@ -17,6 +17,7 @@ impl<'a> Positions<'a> {
         positions
     }
 
+    /// Returns the pointers that occur more than once, because an object repeats a key.
     pub fn duplicates(&self) -> &[String] {
         &self.duplicates
     }
@@ -36,6 +37,7 @@ impl<'a> Positions<'a> {
         (before.matches('\n').count() + 1, before[line_start..].chars().count() + 1)
     }
 
+    /// Returns the byte at an offset, or 0 past the end. Valid JSON contains no such byte.
     fn byte(&self, at: usize) -> u8 {
         self.text.as_bytes().get(at).copied().unwrap_or_default()
     }
@@ -47,6 +49,7 @@ impl<'a> Positions<'a> {
         at
     }
 
+    /// Returns the offset after the string whose opening quote is at `at`.
     fn skip_string(&self, mut at: usize) -> usize {
         at += 1;
         while !matches!(self.byte(at), b'"' | 0) {
@@ -69,6 +72,7 @@ impl<'a> Positions<'a> {
             b'[' => (b']', false),
             b'"' => return self.skip_string(at),
             _ => {
+                // A number, `true`, `false` or `null`.
                 let ends = |b: &u8| b",]}".contains(b) || b.is_ascii_whitespace();
                 let rest = &self.text.as_bytes()[at.min(self.text.len())..];
                 return at + rest.iter().position(ends).unwrap_or(rest.len());
@@ -84,6 +88,7 @@ impl<'a> Positions<'a> {
                 let end = self.skip_string(at);
                 let name: String = serde_json::from_str(&self.text[at..end]).unwrap_or_default();
                 pointer.push_str(&super::pointer(&[&name]));
+                // Skip the colon.
                 at = self.skip_whitespace(end) + 1;
             } else {
                 pointer.push_str(&format!("/{index}"));

@@ -15,6 +15,7 @@ const MAX_TYPO_DISTANCE: usize = 3;
 
 struct Schema {
     validator: Validator,
+    /// Every property name in the schema, for suggestions.
     names: BTreeSet<String>,
 }
 
@@ -73,6 +74,8 @@ pub fn check(value: &Value, diagnostics: &mut Diagnostics) {
     }
 }
 
+/// Describes an unexpected key of the object at `path`. Where keys are IDs or variable names, the
+/// schema matches them by a pattern, so an unexpected key is a malformed one.
 fn describe_unknown(schema: &Schema, path: &str, name: &str) -> String {
     let parent = path.rsplit('/').next().unwrap_or_default();
     match parent {
@@ -101,6 +104,7 @@ fn intended_name<'a>(schema: &'a Schema, name: &str) -> Option<&'a str> {
     let distance = |known: &str| strsim::damerau_levenshtein(known, name);
     let nearest = schema.names.iter().min_by_key(|known| distance(known))?;
     let max_distance = MAX_TYPO_DISTANCE.min(name.len() / 2);
+    // An exact match is a property of another kind of object, and so no useful suggestion.
     (distance(nearest) <= max_distance && nearest != name).then_some(nearest)
 }
 
@@ -115,6 +119,7 @@ fn describe(error: &ValidationError<'_>) -> String {
             let options: Vec<_> = options.map(ToString::to_string).collect();
             format!("{value} is not allowed here: use {}", options.join(" or "))
         }
+        // The schema's patterns have no names, so they are recognized by a fragment.
         ErrorKind::Pattern { pattern } if pattern.contains("--[0-9a-fA-F]{8}") => {
             format!("invalid ID {value}: use the form TYPE--UUID")
         }

@@ -20,6 +20,7 @@ pub struct ResolvedOperand {
 }
 
 impl ResolvedOperand {
+    /// Returns whether to try a numeric comparison: for a numeric variable or an unquoted literal.
     fn is_number(&self) -> bool {
         let typed = ["integer", "long", "float"].contains(&&*self.kind);
         typed || (self.kind.is_empty() && !self.quoted)
@@ -34,6 +35,7 @@ pub fn evaluate(
 ) -> Result<bool, Error> {
     let first = right.first().and_then(Option::as_ref);
     let (Some(left), Some(first)) = (left, first) else {
+        // With an unset side, only `!=` can hold, and only if the other side is set.
         return Ok(operator == Operator::NotEqual && (left.is_some() != first.is_some()));
     };
 
@@ -105,8 +107,9 @@ fn is_in_list(value: &ResolvedOperand, list: &ResolvedOperand) -> bool {
     }
 }
 
-/// Compiles a regular expression. Classes such as `\w` are ASCII-only as in PCRE, because the
-/// Unicode ones are a thousand times larger.
+/// Compiles the regular expression `compiled`. An error quotes the pattern as it was `written`.
+/// Classes such as `\w` are ASCII-only as in PCRE, because the Unicode ones are a thousand times
+/// larger.
 fn compile_regex(written: &str, compiled: &str) -> Result<Regex, Error> {
     let mut builder = RegexBuilder::new(compiled);
     let built = builder.unicode(false).size_limit(MAX_REGEX_BYTES).build();

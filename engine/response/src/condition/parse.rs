@@ -13,6 +13,7 @@ enum Token {
 /// Symbols, with each listed before its prefixes.
 const SYMBOLS: [&str; 13] = ["==", "!=", "<=", ">=", "=", "<", ">", "(", ")", "[", "]", ",", "!"];
 
+/// Parses a text such as `[__score__:value > 50] AND __class__ IN ('scan', 'anomaly')`.
 pub fn condition(text: &str) -> Result<Expression, Error> {
     if text.len() > MAX_CONDITION_BYTES {
         return Err(Error::TooLong);

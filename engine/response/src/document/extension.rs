@@ -3,6 +3,7 @@
 use super::{Command, Step};
 use serde::{Deserialize, Serialize};
 
+/// The key of Watchfire's properties in `step_extensions` and `playbook_extensions`.
 pub const EXTENSION: &str = "extension-definition--79df7a37-4a48-4824-8baa-5382a5415bc2";
 
 /// The Watchfire extension of a step.

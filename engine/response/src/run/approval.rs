@@ -1,4 +1,6 @@
 //! Approvals. A step starts only after users approve exactly the actions that it would issue.
+//!
+//! A `task` is the index of one execution of a step. Its actions are numbered from 0.
 
 use super::interpreter::{Phase, Transition};
 use super::question::{Prompt, Question, UserAnswer};
@@ -58,6 +60,7 @@ impl Run {
             serde_json::to_string(&parts).unwrap_or_default()
         };
         let serialized: Vec<String> = actions.iter().map(serialize).collect();
+        // No action has this number, so the key stands for the step as a whole.
         let step_key = self.key(task, usize::MAX);
         let mut parts = vec![step_key.as_str()];
         parts.extend(serialized.iter().map(String::as_str));

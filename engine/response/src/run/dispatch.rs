@@ -1,4 +1,7 @@
 //! Issues action requests and processes their results.
+//!
+//! A `task` is an index into the run's executions of steps, and an `action` into its issued
+//! actions.
 
 use super::interpreter::{Phase, Transition};
 use super::question::{ActionStatus, IssuedAction, Prompt, Question, UserAnswer};
@@ -14,6 +17,8 @@ use std::collections::BTreeMap;
 const RESTART_GRACE_SECS: f64 = 60.0;
 
 impl Run {
+    /// Returns the idempotency key of a task's `nth` action. It uses the task's path in the
+    /// workflow, which unlike its index does not depend on the order in which results arrive.
     pub(super) fn key(&self, task: usize, nth: usize) -> ActionKey {
         let path: Vec<String> = self.tasks[task].path.iter().map(u32::to_string).collect();
         ActionKey::from_parts(&[&self.id, &path.join("."), &nth.to_string()])
@@ -30,6 +35,7 @@ impl Run {
     ) -> Option<ActionRequest> {
         let StepKind::Action { commands, agent, targets, .. } = &step.kind else { return None };
         let playbook = self.playbook(self.tasks[task].scope);
+        // A step without targets still runs each command once.
         let target_count = targets.len().max(1);
         let command = commands.get(nth / target_count)?;
         let agent = playbook.agent_definitions.get(agent)?;
@@ -205,6 +211,8 @@ impl Run {
 
         let assigned =
             values.into_iter().try_for_each(|(name, value)| self.set_variable(task, &name, value));
+        // Fill in the undo command before later steps change its variables. If that fails, the
+        // rollback tries again and reports the error.
         self.actions[action].undo = self.undo_command(action).unwrap_or_default();
         match assigned {
             Ok(()) => self.issue_next(now, task, self.actions[action].nth + 1, effects),
@@ -227,6 +235,7 @@ impl Run {
         vec![Transition::Finish(task, Err(reason))]
     }
 
+    /// Asks a user for the outcome of an action, and extends the deadline to a person's timeout.
     pub(super) fn on_unknown(
         &mut self,
         now: Timestamp,
@@ -320,6 +329,7 @@ impl Run {
         Ok(())
     }
 
+    /// Returns all actions, questions and undos that the run is waiting for.
     pub fn pending_effects(&self) -> Vec<RunEffect> {
         let tasks = (0..self.tasks.len()).filter_map(|task| match self.tasks[task].phase {
             Phase::Acting { action } => self.pending_effect(action),

@@ -1,4 +1,7 @@
 //! The workflow interpreter: control flow between steps.
+//!
+//! A `task` is an index into the run's executions of steps. A `scope` is an index into its
+//! invocations of playbooks, each of which has its own variables.
 
 use super::{
     MAX_ITERATIONS, MAX_STEPS, Run, RunEffect, RunOutcome, RunState, Scope, deadline_after,
@@ -18,8 +21,8 @@ pub struct StepTask {
     pub scope: usize,
     /// The task whose branch contains this one.
     pub parent: Option<usize>,
-    /// Unique position, independent of the order of results: the branch or iteration and the index
-    /// within it, for each ancestor and for the task itself.
+    /// Unique position, independent of the order of results. It has two numbers per level of
+    /// nesting: `[0, 3, 1, 0]` is step 0 in branch or iteration 1 of the playbook's step 3.
     pub path: Vec<u32>,
     pub variables: Variables,
     pub phase: Phase,
@@ -45,7 +48,8 @@ pub enum Phase {
         #[serde(rename = "order")]
         action: usize,
     },
-    /// Waiting for `open` branches. `failed` holds the errors of finished ones.
+    /// Waiting for `open` branches. `round` counts the iterations that a loop has started, and
+    /// `failed` holds the errors of finished branches by their number.
     Branches {
         open: usize,
         round: u32,
@@ -393,6 +397,7 @@ impl Run {
             let outer =
                 visible.get(name).ok_or_else(|| format!("variable {name} is not declared"))?;
             let inner = variables.entry(name.clone()).or_insert_with(|| outer.clone());
+            // The called playbook's constants keep their values, unless they are inputs.
             if !inner.constant || inner.external {
                 inner.value.clone_from(&outer.value);
             }
@@ -452,6 +457,7 @@ impl Run {
         if outermost && failure.is_some() && !self.scopes[position.scope].excepted {
             self.scopes[position.scope].excepted = true;
             if let Some(step) = self.playbook(position.scope).workflow_exception.clone() {
+                // The main workflow is branch 0, so branch 1 gives these steps their own paths.
                 let position = self.branch_start(position.scope, position.parent, 1);
                 return vec![Transition::Begin { position, step, carried: failure }];
             }

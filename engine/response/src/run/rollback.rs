@@ -26,7 +26,7 @@ impl IssuedAction {
         self.until.filter(|_| self.status == ActionStatus::Undoing)
     }
 
-    /// Returns whether an agent may still be executing the action.
+    /// Returns whether an agent may still be executing an action that the run stopped waiting for.
     pub fn is_in_flight(&self) -> bool {
         self.status == ActionStatus::Unanswered
             && !matches!(self.action.command, Command::Manual(_))
@@ -63,6 +63,7 @@ impl Run {
         self.state = RunState::Stopping { by, until: deadline_after(now, IN_FLIGHT_TIMEOUT_SECS) };
     }
 
+    /// Records the end of an undo. It has failed if there is a `reason`.
     pub(super) fn on_undone(&mut self, now: Timestamp, key: &ActionKey, reason: Option<String>) {
         let undoing = |issued: &&mut IssuedAction| {
             issued.status == ActionStatus::Undoing && issued.action.key == *key
@@ -135,6 +136,7 @@ impl Run {
             ActionStatus::Done | ActionStatus::Unknown { .. } | ActionStatus::Unanswered
         );
         let is_manual = matches!(issued.action.command, Command::Manual(_));
+        // An invalid undo command counts too, so that it is reported as a failed undo.
         may_be_applied && (!is_manual || matches!(self.undo_command(action), Ok(Some(_)) | Err(_)))
     }
 

@@ -107,6 +107,7 @@ impl Run {
             wake: None,
         };
         let mut effects = Vec::new();
+        // Scope 0 is the top-level playbook, which has no parent step.
         let first = run.start_transition(0, None);
         run.advance(now, vec![first], None, &mut effects);
         Ok((run, effects))
@@ -117,6 +118,7 @@ impl Run {
 struct CallGraph<'a> {
     now: Timestamp,
     lookup: &'a dyn Fn(&str, Option<&str>) -> Option<Playbook>,
+    /// The chain of calls that leads to the current playbook, to detect recursion.
     stack: Vec<Id>,
     all: BTreeMap<String, Arc<Playbook>>,
 }

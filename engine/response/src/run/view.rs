@@ -77,6 +77,7 @@ impl Run {
             since = since.max(issued.since);
         }
 
+        // The step counts as undone only if no undo has failed or is still under way.
         let undone = actions().filter(|issued| issued.status == ActionStatus::Undone);
         if let Some(last) = undone.map(|issued| issued.since).max()
             && matches!(status, StepStatus::Done | StepStatus::Skipped | StepStatus::Failed)

@@ -51,6 +51,7 @@ fn embedded_v4(network: Ipv6Net) -> Option<IpNet> {
     };
     let (_, bits) = V4_EMBEDDING_PREFIXES.iter().find(has_prefix)?;
 
+    // Shift out the prefix, then keep the 32 bits that followed it.
     let v4_bits = network.trunc().addr().to_bits() << bits >> (u128::BITS - u32::BITS);
     let prefix = network.prefix_len().saturating_sub(*bits).min(32);
     Some(Ipv4Net::new_assert(Ipv4Addr::from_bits(v4_bits as u32), prefix).trunc().into())

@@ -28,7 +28,8 @@ pub fn allocate(findings: &[Vec<ResponseOption>], hours: f64) -> Vec<Option<usiz
         }
     };
 
-    // The greatest value within each number of steps, and each finding's part in it.
+    // `best[budget]` is the greatest value of the findings so far within that many steps.
+    // `choices[finding][budget]` is the option with which that finding achieved it.
     let mut best = vec![0.0; STEPS + 1];
     let mut choices = Vec::with_capacity(findings.len());
     for options in findings {

@@ -73,6 +73,7 @@ impl Candidate {
         };
 
         let claims = claims.and_then(Result::ok).filter(AuthorEstimates::is_valid);
+        // A placeholder. Without valid estimates, `obstacle` keeps the playbook from being chosen.
         let unknown = AuthorEstimates {
             success: 0.5,
             minutes: default_minutes(),

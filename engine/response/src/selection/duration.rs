@@ -56,11 +56,13 @@ impl DurationStats {
         let sum_of_ratios = sum - runs * stated_log;
         let squares_of_ratios = squares - 2.0 * stated_log * sum + runs * stated_log * stated_log;
 
+        // The prior counts as `PRIOR_RUNS` runs that took the stated time: a log ratio of 0.
         let mean = sum_of_ratios / weight;
         let squared_deviations =
             squares_of_ratios - 2.0 * mean * sum_of_ratios + runs * mean * mean;
         let variance =
             (PRIOR_SPREAD + squared_deviations.max(0.0) + PRIOR_RUNS * mean * mean) / weight;
+        // The factor widens the spread while there are few runs, and tends to 1 with many.
         let spread = (variance * (1.0 + 2.0 / weight)).sqrt();
 
         DurationEstimate {

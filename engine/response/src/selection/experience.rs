@@ -84,6 +84,7 @@ struct Tally {
     runs: i64,
     /// Sum of the run weights, which grow exponentially from 1 on the period's first day.
     weight: i64,
+    /// The same sum over the successful runs. Both are in fixed point.
     successes: i64,
 }
 
@@ -150,6 +151,8 @@ impl Experience {
         let durations = self.durations.entry(outcome.playbook.clone()).or_default();
         durations.add(outcome.seconds, runs);
 
+        // The decay is split in two, so that the sums never need updating: the weight grows from 1
+        // to 2 within a period, and `chance` scales each period by its age.
         let day = day(outcome.at);
         let period_share = day.rem_euclid(HALF_LIFE_DAYS) as f64 / HALF_LIFE_DAYS as f64;
         let weight = runs * (period_share.exp2() * FIXED_POINT_SCALE).round() as i64;
@@ -197,6 +200,7 @@ impl Experience {
         let (mean, strength) = posterior(stated, PRIOR_RUNS, other_criticality);
         let (mean, strength) = posterior(mean, strength.min(MAX_INHERITED_RUNS), other_region);
         let (mean, strength) = posterior(mean, strength.min(MAX_INHERITED_RUNS), matching);
+        // The standard deviation of a Beta distribution.
         let spread = (mean * (1.0 - mean) / (strength + 1.0)).sqrt();
         SuccessEstimate { mean, spread, runs, runs_of_class }
     }

@@ -86,7 +86,9 @@ impl Escaper for Url {
 /// values are quoted.
 #[derive(Default)]
 pub struct Json {
+    /// Whether the text so far ends inside a string.
     quoted: bool,
+    /// Whether the text so far ends with a backslash that escapes the next character.
     escaped: bool,
 }
 
@@ -106,6 +108,7 @@ impl Escaper for Json {
         let bare = ["bool", "dictionary", "float", "integer", "long"].contains(&&*variable.kind);
         let string = Value::from(value).to_string();
         Ok(match serde_json::from_str::<Value>(value) {
+            // The template supplies the quotes, so strip those of the serialized string.
             _ if self.quoted => string[1..string.len() - 1].to_owned(),
             Ok(json) if bare => json.to_string(),
             _ => string,

@@ -15,7 +15,9 @@ const UNQUOTABLE: &str =
 /// The lexical state at the current position in a shell command.
 #[derive(Default)]
 pub struct Shell {
+    /// The open quote, single or double.
     quote: Option<char>,
+    /// Whether a backslash escapes the next character.
     escaped: bool,
     /// Whether the current word has started.
     in_word: bool,
@@ -34,6 +36,8 @@ impl Shell {
         Self { unsafe_reason: has_interpreter.then_some(unsafe_reason), ..Self::default() }
     }
 
+    /// Tracks one character of literal text. Command substitutions, `$'…'`, comments and
+    /// here-documents have quoting rules of their own, so they make the rest of the command unsafe.
     fn advance(&mut self, c: char) {
         let before = std::mem::replace(&mut self.last, c);
         let escaped = std::mem::take(&mut self.escaped);
@@ -60,6 +64,7 @@ impl Shell {
         if is_separator && (self.in_word || ends_command) {
             self.in_arguments = !ends_command;
         }
+        // An opening quote adds nothing to the word, so a value after it could still be an option.
         let starts_quoting = self.quote == Some(c) || c == '\\';
         self.in_word = !is_separator && (self.in_word || !starts_quoting);
     }
@@ -86,6 +91,7 @@ impl Escaper for Shell {
         if value.starts_with('-') && starts_word && !is_number {
             return Err("a value that starts with a hyphen would be parsed as an option");
         }
+        // In nested code, as in `sh -c 'VALUE'`, a command can start after these characters.
         if !self.in_arguments || (self.unsafe_reason.is_some() && "'\"`(;&|\n".contains(self.last))
         {
             return Err("a variable must not supply the name of the program to run");

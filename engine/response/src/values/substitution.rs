@@ -22,6 +22,7 @@ pub fn command(command: &Command, scope: &VariableScope<'_>) -> Result<Command, 
     Ok(result)
 }
 
+/// Returns the decoded parts of a command in which variables are substituted.
 pub fn texts(command: &Command) -> Result<Vec<String>, Error> {
     Ok(match decode(command)? {
         Command::Manual(line) | Command::Ssh(line) | Command::Bash(line) => vec![line.command],

@@ -19,7 +19,8 @@ const MAX_FINDING_AGE_SECS: f64 = 3_600.0;
 
 const RESCAN_INTERVAL: Duration = Duration::from_secs(60);
 
-/// Leaves room for manual runs, and retains recent runs long enough to be undone.
+/// The limit on automatic runs. The cluster stores a limited number of runs, so this leaves room
+/// for manual ones, and keeps recent ones long enough to be undone.
 const MAX_RUNS_PER_HOUR: usize = 32;
 
 pub(super) const AUTOMATIC_INITIATOR: &str = "watchfire";
@@ -31,6 +32,7 @@ impl ResponseService {
         loop {
             // Also rescan periodically, in case a playbook could not start earlier.
             let received = timeout(RESCAN_INTERVAL, changes.recv()).await;
+            // While this guard lives, the node reports the work in its backlog.
             let _matching = self.progress.matching.start();
             match received.unwrap_or(Err(RecvError::Lagged(0))) {
                 Ok(records) => {
@@ -78,8 +80,10 @@ impl ResponseService {
 
         let playbooks = self.active_playbooks().await;
         for rule in config.automatic.iter().filter(|rule| rule.applies_to(record)) {
+            // In an A/B test, the entity decides between the rule's two playbooks.
             let name = rule.arm(record.entity.id());
-            // The ID names the rule's choice, so a new ranking cannot start a second playbook.
+            // The run ID hashes the name in the rule, such as `best`, and not the selected
+            // playbook. A new ranking therefore finds the existing run, and starts no second one.
             let id = format!("{}-{}", record.id, &blake3::hash(name.as_bytes()).to_hex()[..8]);
             if self.version(&id).is_some() {
                 continue;
@@ -129,6 +133,7 @@ impl ResponseService {
         approval: bool,
     ) {
         let hour_ago = self.deps.clock.wall().plus_secs(-MAX_FINDING_AGE_SECS);
+        // The times are RFC 3339 texts in UTC, which sort chronologically.
         let is_recent =
             |run: &RunSummary| run.by == AUTOMATIC_INITIATOR && run.started > time(hour_ago);
         if self.list().into_iter().filter(is_recent).count() >= MAX_RUNS_PER_HOUR {

@@ -141,8 +141,8 @@ impl AutomaticRule {
         }
     }
 
-    /// Returns the playbook for an entity. The assignment is stable, so that neither playbook
-    /// benefits from the other's effects.
+    /// Returns the playbook for an entity: its arm of the A/B test, if there is one. The assignment
+    /// is stable, so that neither playbook benefits from the other's effects.
     pub fn arm(&self, entity: EntityId) -> &str {
         let is_in_second_half = mix64(entity.0) >> 63 == 1;
         match &self.against {

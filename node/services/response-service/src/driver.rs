@@ -18,7 +18,7 @@ use std::time::Duration;
 use tokio::time::sleep;
 use tracing::{Instrument as _, Span, info_span};
 
-/// A gap between two messages that only a suspension explains.
+/// Polls arrive several times a second, so a longer gap means that the actor was suspended.
 const PAUSE_THRESHOLD: Duration = Duration::from_secs(2);
 
 /// Identifies the task that performs an action, or its undo.
@@ -32,6 +32,7 @@ pub(super) enum WorkKey {
 #[derive(Default)]
 struct InFlight {
     keys: BTreeSet<WorkKey>,
+    /// The time at which the run has asked to be woken.
     wake: Option<Timestamp>,
 }
 
@@ -101,7 +102,8 @@ pub(super) struct RunActor {
     /// Whether the deadlines of the actions in flight must be extended after a suspension.
     was_paused: bool,
     in_flight: InFlight,
-    /// The last version processed here.
+    /// The last version of the stored run whose effects were all seen here. With `None`, the next
+    /// input lists them again.
     version: Option<u64>,
     /// Whether actions are on hold until responses resume.
     is_held: bool,
@@ -199,6 +201,7 @@ impl RunActor {
         self.has_changed(version) || self.in_flight.wake.is_some_and(|at| at <= now)
     }
 
+    /// Returns the input for a poll. `Restarted` makes the run emit all its pending effects again.
     fn take_due_input(&mut self, version: u64) -> RunInput {
         if self.has_changed(version) {
             return RunInput::Restarted;
@@ -216,7 +219,7 @@ impl RunActor {
         cx: &mut Context<RunMessage>,
     ) -> Result<bool, Error> {
         let service = &self.service;
-        // Otherwise a concurrent user change may have produced effects not seen here.
+        // If a user has changed the run meanwhile, only `Restarted` reveals the resulting effects.
         let is_current = self.version == Some(version) || result.input == RunInput::Restarted;
         let before = stored.clone();
 
@@ -234,6 +237,7 @@ impl RunActor {
 
         // The budget is rebuilt from the stored runs, so a charge counts only once it is saved.
         let budget_guard = service.budget_lock.lock().await;
+        // A rollback proceeds even while responses are stopped.
         self.is_held = !service.can_act() && !stored.run.is_stopping();
         let work = if self.is_held {
             PendingWork::default()
@@ -262,6 +266,7 @@ impl RunActor {
         Ok(false)
     }
 
+    /// Waits before a failed save is retried, or drops the output that made it fail.
     async fn prepare_retry(&self, error: Error, result: &mut ActionResult) {
         match (error, &mut result.input) {
             (Error::Conflict, _) => sleep(POLL_INTERVAL / 10).await,

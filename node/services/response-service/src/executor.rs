@@ -96,6 +96,7 @@ impl ResponseService {
         let site = self.site();
         let now = self.deps.clock.wall();
         let key = undo.action.key.clone();
+        // A deliberate bug, enabled only to prove that the simulations detect it.
         if is_live(Mutant::UndoSkipsAction) {
             return RunInput::Undone { key };
         }
@@ -138,7 +139,7 @@ impl ResponseService {
         context: &ActionContext,
     ) -> ExecutionStep {
         let now = self.deps.clock.wall();
-        // The action was already charged to the site's budget.
+        // The action was already charged to the site's budget, so an empty one stands in for it.
         let mut budget = EffectBudget::default();
         let mut reply = None;
         let mut refused = false;
@@ -152,7 +153,7 @@ impl ResponseService {
             let mut request = match execution.step(reply.take(), site, &mut budget, now) {
                 ExecutionStep::Request(request) => request,
                 end => {
-                    // The reason may quote a response, so it stays in the run.
+                    // The reason may quote a response, so it is kept out of the trace.
                     if matches!(end, ExecutionStep::Failed(_) | ExecutionStep::Unknown(_)) {
                         trace::record_error(&Span::current(), "the action did not succeed");
                     }

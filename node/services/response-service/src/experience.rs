@@ -45,6 +45,8 @@ impl ResponseService {
 /// Tests whether `own` succeeds more often than `other`. Runs are paired in order, so new runs
 /// never change existing pairs.
 fn arm(own: &[bool], other: &[bool]) -> ComparisonArm {
+    // A sequential test: the wealth of a bet on `own` grows only if it wins more pairs than it
+    // loses.
     let mut bet = EProcess::default();
     for (own, other) in own.iter().zip(other) {
         bet.add(f64::from(*own) - f64::from(*other));

@@ -101,7 +101,8 @@ impl<'a> Walk<'a> {
         }
 
         let mut edges = self.edges(playbook, step);
-        // The first edge walked ends up last, and owns the steps at which branches rejoin.
+        // Walk unconditional edges first. The rows are reversed later, so the successor ends up
+        // below the branches, and a step at which they rejoin is not indented.
         edges.sort_by_key(|edge| edge.when.is_empty());
         for Edge { to, when } in edges.iter().rev() {
             self.visit(*to, depth + usize::from(!when.is_empty()), when.clone());
@@ -131,6 +132,7 @@ pub fn step_summary(run: &Run, view: &StepView, depth: usize) -> RunStep {
     let step = run.find_step(&view.playbook, &view.step);
     let name = step.map(|step| &*step.name).filter(|name| !name.is_empty());
     RunStep {
+        // An unnamed step shows its type, from its ID of the form `TYPE--UUID`.
         name: name.or(view.step.split("--").next()).unwrap_or_default().to_owned(),
         status: status(view.status),
         since: view.since.map(time),

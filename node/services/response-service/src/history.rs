@@ -37,6 +37,7 @@ impl StoredRun {
             Some(at) if left.is_empty() => (UndoStatus::Undone, Some(at)),
             Some(at) => (UndoStatus::Incomplete, Some(at)),
             None => {
+                // Nothing was rolled back, so use the time at which the stop cancelled the steps.
                 let steps = self.run.steps().into_iter();
                 let cancelled = steps.filter(|step| step.status == StepStatus::Skipped);
                 (UndoStatus::Cancelled, cancelled.filter_map(|step| step.since).max())

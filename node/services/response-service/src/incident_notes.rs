@@ -37,7 +37,7 @@ fn notes(id: &Text, stored: &StoredRun) -> Vec<ResponseNote> {
     let mut notes = Vec::new();
     let mut latest = metadata.started;
     let mut add = |step: ResponseStep, by: &str, at: Option<Timestamp>| {
-        // Some times are whole seconds, but the steps must keep their order.
+        // Some times are rounded to seconds, so place each note at least 1 µs after the last.
         latest = Timestamp::from_micros(latest.micros() + 1).max(at.unwrap_or(latest));
         notes.push(ResponseNote {
             finding,

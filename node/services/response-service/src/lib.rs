@@ -181,6 +181,7 @@ impl ResponseService {
         Some(parsed)
     }
 
+    /// Returns whether an operator has stopped all responses. An unreadable log counts as stopped.
     fn is_halted(&self) -> bool {
         let flag = |log: &ControlLog| log.settings().flags().contains_key(RESPONSES_STOPPED_FLAG);
         self.deps.control_log.read(flag).unwrap_or(true)
@@ -225,6 +226,7 @@ impl DocumentOwner for ResponseService {
                 return Err("[tls] requires that all members are upgraded".into());
             }
 
+            // `best` selects by rank, unless a playbook has that name.
             let is_keyword =
                 !self.active_playbooks().await.iter().any(|active| active.name == BEST);
             let selects = |rule: &AutomaticRule| {

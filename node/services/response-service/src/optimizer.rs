@@ -115,6 +115,7 @@ impl Optimizer {
         let severity = record.effective_severity();
         let mut choices = Choices::default();
         for Ranking { active, ranked, hours } in rankings {
+            // The rankings are sorted, so the rest are ineligible or not worth their cost either.
             let Some(odds) = ranked.odds.ok().filter(|odds| odds.value > 0.0) else { break };
             let has_room = choices.options.len() < MAX_OPTIONS;
             if has_room && self.service.can_run(&active, record.id).await {

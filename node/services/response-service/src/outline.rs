@@ -38,6 +38,7 @@ fn reachable_steps(playbook: &Playbook) -> Vec<(&str, &Step)> {
 }
 
 fn describe(id: &str, step: &Step, all: &[(&str, &Step)]) -> OutlineStep {
+    // A step ID has the form `TYPE--UUID`.
     let kind = id.split("--").next().unwrap_or_default();
     let actions = match &step.kind {
         StepKind::Action { commands, .. } => commands.iter().map(describe_command).collect(),
@@ -62,7 +63,7 @@ fn describe(id: &str, step: &Step, all: &[(&str, &Step)]) -> OutlineStep {
 fn describe_command(command: &Command) -> String {
     let text = match command {
         Command::Manual(text) | Command::Ssh(text) | Command::Bash(text) => &text.command,
-        // The path of a webhook is its secret.
+        // Show only the method, because the path of a webhook is its secret.
         Command::HttpApi(http) => http.command.split(' ').next().unwrap_or_default(),
         Command::Openc2Http(http) => http.content.as_deref().unwrap_or(&http.description),
         Command::Other(_) => "not supported",

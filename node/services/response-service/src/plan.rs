@@ -49,6 +49,7 @@ struct Simulation {
 
 impl Simulation {
     fn into_plan(mut self) -> PlaybookPlan {
+        // This makes the run emit the effects that it is waiting for.
         self.step(RunInput::Restarted);
 
         let mut wake = None;

@@ -35,6 +35,7 @@ impl ResponseProgress {
 }
 
 impl ResponseService {
+    /// Reports the unmatched changes, and the runs whose actor has not caught up with its inputs.
     pub(super) fn add_unfinished(&self, out: &mut Backlog) {
         let changes = self.deps.changed.len() + self.progress.matching.metrics().depth;
         out.add_queue("changes of findings to match with automatic responses", changes);

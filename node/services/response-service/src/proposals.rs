@@ -20,6 +20,7 @@ fn start_request(active: &ActivePlaybook, finding: String) -> StartRunRequest {
 }
 
 impl ResponseService {
+    /// Returns the properties of a finding by which playbooks are ranked for it.
     pub(super) fn case(&self, record: &ReplicatedFinding) -> ResponseCase {
         let config = self.config().unwrap_or_default();
         // The criticality of the targets counts as much as that of the finding's entity.

@@ -48,8 +48,8 @@ impl ResponseService {
         let resolutions = lock(&self.resolutions);
         let is_unresolved =
             |name: &&str| resolutions.get(*name).is_none_or(|known| known.addresses.is_empty());
-        // These exclude the actuators' own endpoints, which may be SSH aliases or lie behind a
-        // proxy.
+        // The actuators' own hosts are not among these names, and need not resolve: they may be SSH
+        // aliases, or lie behind a proxy.
         let unresolved = site.safety.names().find(is_unresolved).map(Into::into);
         site.safety.unresolved = unresolved;
 

@@ -77,6 +77,8 @@ fn playbook_undo(stored: &StoredRun, question: &Question) -> Option<String> {
 
 /// Describes what an actuator would do to undo a task. Its first request is planned but not sent.
 fn actuator_undo(task: &ActuatorTask) -> String {
+    // Without an applied effect or any replies, an undo fails only if it is impossible, or if it
+    // needs a rule number from the response to the action.
     match (task.undo(None, &[]), task.actuator()) {
         (Progress::Failed(_), "openc2-http") => {
             "Undo works only if the OpenC2 service returns a rule number.".into()

@@ -211,6 +211,7 @@ impl ResponseService {
         if stored.run.outcome().is_some() {
             return Vec::new();
         }
+        // A restart emits all pending effects again. It is applied to a copy, so nothing changes.
         let effects = stored.run.clone().step(self.deps.clock.wall(), RunInput::Restarted);
         questions_in(effects).collect()
     }

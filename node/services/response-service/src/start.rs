@@ -71,6 +71,7 @@ impl ResponseService {
         let count = |log: &ControlLog| {
             let runs = log.runs().all();
             let unfinished = runs.values().filter(|run| run.ended.is_none()).count();
+            // Repeating the start of an existing run needs no room.
             (!runs.contains_key(id)).then_some(unfinished)
         };
         match self.deps.control_log.read(count).flatten() {
@@ -127,6 +128,7 @@ impl ResponseService {
         record: Option<&ReplicatedFinding>,
         request: &StartRunRequest,
     ) -> Result<Run, String> {
+        // Twelve random characters, unless the caller chose an ID.
         let id = request.id.clone().unwrap_or_else(|| secret()[..12].to_owned());
 
         let mut values = record.map_or_else(BTreeMap::new, finding_variables);
@@ -161,6 +163,7 @@ impl ResponseService {
             approve,
             lookup: &lookup,
         };
+        // The run's owner obtains the effects again from the stored state.
         let (run, _effects) =
             Run::start(self.deps.clock.wall(), params).map_err(|error| error.to_string())?;
         Ok(run)
@@ -221,7 +224,8 @@ fn finding_variables(record: &ReplicatedFinding) -> BTreeMap<String, String> {
         Entity::Host(_) => "__host__",
         Entity::User(_) => "__account__",
         Entity::Source(_) => {
-            // Not `__address__`, which a playbook would block.
+            // This is the victim of an attack by many sources. As `__address__`, a playbook would
+            // block it.
             if let Some(target) = record.entity.crowd_target() {
                 values.insert("__target__".into(), target.to_string());
             }

@@ -130,6 +130,7 @@ impl StoredRun {
 }
 
 impl ResponseService {
+    /// Returns a run's version and its decoded state, or `None` if this node has no such run.
     pub(super) fn load(&self, id: &str) -> Option<(u64, Result<StoredRun, String>)> {
         let get_run = |log: &ControlLog| log.runs().all().get(id).cloned();
         let run = self.deps.control_log.read(get_run)??;
@@ -144,6 +145,7 @@ impl ResponseService {
     /// get their true expiry before a new run can displace them.
     async fn correct_expiries(&self) -> Result<(), Error> {
         let runs = self.runs();
+        // Below this number, no run is displaced.
         if runs.len() < MAX_RUNS {
             return Ok(());
         }
@@ -177,7 +179,8 @@ impl ResponseService {
         Ok(())
     }
 
-    /// Commits a run whose version is `expected`. Returns the new one once it is applied here.
+    /// Commits a run whose version is `expected`, or a new run for `None`. Returns the new version
+    /// once it is applied here.
     pub(super) async fn save(
         &self,
         expected: Option<u64>,

@@ -1,8 +1,9 @@
 //! Denies a network with an inbound and an outbound ACL rule that share one number.
 //!
-//! The owner tag's payload is that number and the network. An ACL holds few rules, so action
-//! requests for the same network share them. AWS assigns each number only once, so creating the
-//! inbound rule claims it.
+//! Each action request records its claim in an owner tag, with a payload such as
+//! `42 203.0.113.7/32`, and the tag is held until the request is undone. An ACL holds few rules, so
+//! action requests for the same network share them. AWS assigns each number only once, so creating
+//! the inbound rule claims it.
 
 use super::session::{Ec2Call, Ec2Session, Interrupt, Listing, items, text};
 use super::tags::{self, OwnerTag, OwnerTags};
@@ -123,6 +124,7 @@ impl<'a> Acl<'a> {
         json!({ "NetworkAclId": self.owner_tags.id, "RuleNumber": number, "Egress": egress })
     }
 
+    /// Returns whether rules with `number` would take effect, both inbound and outbound.
     fn is_usable(&self, number: u16) -> bool {
         self.has_precedence(number) && !self.is_taken(number, false) && !self.is_taken(number, true)
     }
@@ -193,7 +195,8 @@ impl<'a> Acl<'a> {
         let change = if !self.owner_tags.all.iter().any(shares_rule) {
             self.delete_call(number)
         } else if self.delete_call(number).is_some() && self.is_usable(number) {
-            // Another request that depends on a deleted rule may have joined just before.
+            // Another request may have joined after this undo deleted one of the two rules, so
+            // restore that rule.
             self.create_call(number)
         } else {
             None

@@ -24,7 +24,8 @@ pub(in crate::actions) fn is_id(prefix: &str, text: &str) -> bool {
     text.strip_prefix(prefix).is_some_and(is_hex)
 }
 
-/// Returns the EC2 filter for `host`. EC2 host names are derived from the instance ID or address.
+/// Returns the name and value of the EC2 filter for `host`. EC2 derives host names from the
+/// instance ID or the address, as in `i-0123abcd.ec2.internal` and `ip-10-0-0-7.ec2.internal`.
 fn filter(host: &str) -> (&'static str, String) {
     let label = host.split('.').next().unwrap_or_default();
     let address =
@@ -34,7 +35,7 @@ fn filter(host: &str) -> (&'static str, String) {
     } else if address.parse::<Ipv4Addr>().is_ok() {
         ("private-ip-address", address)
     } else {
-        // The safety policy rejects names that contain wildcards.
+        // EC2 would expand wildcards here, but the safety policy rejects names that contain them.
         ("tag:Name", host.to_owned())
     }
 }
@@ -66,6 +67,7 @@ pub(super) fn find(
 
 /// Rejects a resource description that contains any protected name or address.
 pub(super) fn check(described: &Value, policy: &SafetyPolicy) -> Result<(), String> {
+    // A name tag has the form `{"Key": "Name", "Value": "web1"}`.
     let tag = (described["Key"] == "Name").then_some("Value");
     for name in NAME_FIELDS.into_iter().chain(tag).filter_map(|field| described[field].as_str()) {
         // A tag can be arbitrary text, so ignore violations other than protection.

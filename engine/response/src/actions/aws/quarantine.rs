@@ -1,7 +1,8 @@
 //! Quarantines an instance by giving each of its interfaces a single security group with no
 //! outbound rules.
 //!
-//! The owner tag's payload is that group, followed by the groups to restore.
+//! Each action request marks the interfaces with an owner tag, which is held until the request is
+//! undone. Its payload is that group and then the groups to restore, separated by spaces.
 
 use super::instance;
 use super::session::{Ec2Call, Ec2Session, Interrupt, Listing, filter_params, items, text};
@@ -76,7 +77,8 @@ fn tagged_instance(session: &mut Ec2Session<'_>) -> Result<Option<String>, Inter
         .map(String::from))
 }
 
-/// Validates a quarantine group and returns its VPC. The group may admit investigators.
+/// Validates a quarantine group and returns its VPC. Inbound rules for specific addresses are
+/// allowed, so that investigators can connect.
 fn quarantine_group_vpc(session: &mut Ec2Session<'_>, id: &str) -> Result<String, Interrupt> {
     let found = session.list(GROUPS, &filter_params(&[("group-id", id)]))?;
     let group = found.first().ok_or_else(|| format!("security group {id} not found"))?;
@@ -141,6 +143,7 @@ impl<'a> Interface<'a> {
         }
 
         let own = self.owner_tags.get(key);
+        // On an interface that is already quarantined, only the tags know the original groups.
         let restored = self.restored_groups(own.or(all.first().copied()));
         let payload = &format!("{group} {}", restored.join(" "));
         if payload.len() > MAX_PAYLOAD_BYTES {

@@ -65,7 +65,9 @@ pub(super) struct Listing {
 pub(super) struct Ec2Session<'a> {
     aws: &'a Aws,
     pub key: &'a ActionKey,
+    /// The recorded replies that this replay has not consumed yet.
     replies: &'a [IoReply],
+    /// Whether a mutating call was sent, whatever its result.
     has_changed: bool,
 }
 
@@ -131,6 +133,7 @@ impl<'a> Ec2Session<'a> {
                 // Read back even after an error: the CLI retries, and others also make changes.
                 let observed = self.list(listing, params).map_err(Interrupt::into_unknown)?;
                 next = next_change(&observed)?;
+                // As long as the same change is called for, it has not become visible.
                 if next.as_ref() != Some(&change) {
                     break;
                 }
@@ -171,6 +174,8 @@ pub(super) fn filter_params(filters: &[(&str, &str)]) -> Value {
 /// Returns whether AWS definitively rejected the request. After a connection or server error, it
 /// may still take effect.
 fn is_final(reason: &str) -> bool {
+    // The CLI prints `An error occurred (CODE) when calling …`. These prefixes of the code mean a
+    // server error; `5` stands for a bare HTTP status such as 503.
     let faults = ["Internal", "Server", "ServiceUnavailable", "Unavailable", "5"];
     let code = reason.split_once("An error occurred (").map(|(_, code)| code);
     code.is_some_and(|code| !faults.iter().any(|fault| code.starts_with(fault)))

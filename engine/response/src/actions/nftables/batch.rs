@@ -1,4 +1,8 @@
 //! Builds the transaction for one change to the table.
+//!
+//! An owner is an action request that requires a rule. The `owners` set stores its 128-bit key as
+//! an IPv6 address, with the rule as the comment. Packets are matched against the lookup sets,
+//! which have one element per rule.
 
 use super::table::{GENERATION, NAME, OWNERS, Owner, Table, address_of, set_element};
 use crate::action_request::ActionKey;
@@ -96,6 +100,7 @@ fn bump_generation(observed: &Table) -> Vec<Value> {
             json!({ "add": number(1) }),
         ];
     };
+    // A `mark` has 32 bits. Deleting the old number fails if another change has replaced it.
     let next = (generation + 1) % u64::from(u32::MAX);
     vec![json!({ "delete": number(generation) }), json!({ "add": number(next) })]
 }
@@ -105,6 +110,7 @@ fn bump_generation(observed: &Table) -> Vec<Value> {
 static SKELETON: LazyLock<String> =
     LazyLock::new(|| skeleton().iter().map(Value::to_string).collect::<Vec<_>>().join(","));
 
+/// The number of rules in an intact table.
 pub(super) static RULE_COUNT: LazyLock<usize> = LazyLock::new(|| rules().len());
 
 fn skeleton() -> Vec<Value> {
@@ -177,6 +183,7 @@ fn element_of(set: &str, elements: Value) -> Value {
 }
 
 fn add_element(set: &str, value: &Value, seconds: u32, comment: Option<&str>) -> Value {
+    // A timeout of 0 would mean that the element never expires.
     let mut element = json!({ "val": value, "timeout": seconds.max(1) });
     if let Some(comment) = comment {
         element["comment"] = json!(comment);

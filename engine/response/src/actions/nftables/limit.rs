@@ -49,6 +49,7 @@ pub(super) struct LimitRate {
 }
 
 impl LimitRate {
+    /// Installs the limit of `key`, or removes it unless `is_wanted`.
     fn reconcile(&self, key: &ActionKey, is_wanted: bool, replies: &[IoReply]) -> Progress<u32> {
         let name = format!("limit-{:032x}", address_of(key).to_bits());
         let replies = self.firewall.place.classify_replies(replies);
@@ -140,7 +141,7 @@ impl Reconciler<Limits, u32> for DesiredLimit<'_> {
             }
         }
 
-        // Names return to nft as commands, so only those of this module may remain.
+        // `change` puts these names into commands unquoted, so keep only those of our own form.
         let is_key = |key: &str| key.bytes().all(|digit| digit.is_ascii_hexdigit());
         limits.retain(|name, _| name.strip_prefix("limit-").is_some_and(is_key));
         Ok(limits)
@@ -156,6 +157,7 @@ impl Reconciler<Limits, u32> for DesiredLimit<'_> {
     fn change(&self, observed: &Limits) -> Result<IoRequest, String> {
         let mut commands = format!("add table {TABLE}\n");
         for (name, limit) in observed {
+            // This limit's own objects are unwanted or incomplete, or no change would be needed.
             let is_obsolete = *name == self.name || limit.seconds.is_none();
             if is_obsolete && limit.has_chain {
                 commands += &format!("flush chain {TABLE} {name}\ndelete chain {TABLE} {name}\n");

@@ -28,6 +28,7 @@ pub(super) struct Table {
     /// One entry per action request.
     owners: Vec<Owner>,
     elements: Vec<LookupElement>,
+    /// The number of rules in all chains, which reveals a flushed chain.
     rules: usize,
 }
 
@@ -85,6 +86,7 @@ impl Table {
     fn add_set(&mut self, set: &Value) {
         let name = set["name"].as_str().unwrap_or_default();
         for listed in set["elem"].as_array().into_iter().flatten() {
+            // An element is a bare value, or `{"elem": {"val": VALUE, "expires": SECONDS}}`.
             let element = listed.get("elem").unwrap_or(listed);
             let value = element.get("val").unwrap_or(element);
             let seconds = element["expires"].as_u64().unwrap_or_default();
@@ -163,6 +165,7 @@ fn range(network: IpNet) -> Value {
     }
 }
 
+/// Encodes a connection, with the full range for each unspecified part.
 fn connection_element(connection: &Connection) -> Value {
     let address = |end: Option<Ipv4Net>| range(end.unwrap_or_default().into());
     let port =

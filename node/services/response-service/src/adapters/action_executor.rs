@@ -23,7 +23,7 @@ const HTTP_TIMEOUT: Duration = Duration::from_secs(20);
 
 const PROGRAM_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// The time allowed for its output to arrive after it exits.
+/// The time allowed for a program's output to arrive after it exits.
 const OUTPUT_TIMEOUT: Duration = Duration::from_secs(2);
 
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
@@ -69,6 +69,8 @@ impl ResponseIo for HostExecutor {
     }
 }
 
+/// Performs a request and blocks until it ends. A failure is `Unsent` if it certainly had no
+/// effect, and `Lost` if it may have had one.
 pub fn perform(request: &IoRequest, tls: TlsOptions) -> IoReply {
     match request {
         IoRequest::Program { argv, input, .. } => run_program(argv, input),

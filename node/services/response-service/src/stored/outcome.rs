@@ -7,8 +7,9 @@ use response::selection::{Criticality, OutcomeRecord, ResponseCase};
 
 const FORMAT: u8 = 1;
 
-/// Encodes the outcome of a finished run, or returns `None` if it has not finished. The line is
-/// empty for a run without a finding.
+/// Encodes the outcome of a finished run as a JSON array, or returns `None` if it has not finished.
+/// The line is empty if the run says nothing about the playbook's success rate, as one without a
+/// finding does.
 pub fn encode_outcome(stored: &StoredRun, now: Timestamp) -> Option<Text> {
     let success = match stored.run.outcome()? {
         run::RunOutcome::Succeeded => true,
