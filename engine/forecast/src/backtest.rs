@@ -4,6 +4,8 @@
 //! interval score follows Gneiting and Raftery, "Strictly proper scoring rules", JASA 2007, scaled
 //! as in the M4 competition (Makridakis et al., IJF 2020). Imputed values are not scored. Critical
 //! windows are scored over the full horizon and compared with the same hour of the previous week.
+//!
+//! An origin is a point in the past from which a forecast is made and compared with what followed.
 
 use crate::forecast::{Band, Forecast};
 use crate::model::{Error, ForecastConfig, Model};
@@ -75,6 +77,7 @@ pub struct BacktestReport {
 struct ScoredWindow {
     forecast: Forecast,
     actual: Vec<Option<f64>>,
+    /// The mean error of repeating the previous short season (a day), before the origin.
     scale: f64,
 }
 
@@ -197,6 +200,7 @@ fn scaled_mean_over(scored: &[ScoredWindow], metric: impl Fn(&ScoredWindow) -> f
     (!values.is_empty()).then(|| mean(&values))
 }
 
+/// Measures the baseline with this index, or the model for `None`. `scored` must not be empty.
 fn measure(scored: &[ScoredWindow], horizon: usize, baseline: Option<usize>) -> AccuracyMetrics {
     let band_count = if baseline.is_none() { scored[0].forecast.bands.len() } else { 0 };
     let intervals = (0..band_count).map(|band| IntervalMetrics {

@@ -109,6 +109,7 @@ impl Forecast {
 
             for band in &mut self.bands {
                 band.high[step] = band.high[step].max(point);
+                // Quantiles do not add up, but a total's bounds are at least those of each part.
                 for (part, at) in parts() {
                     let same = part.bands.iter().find(|other| other.level == band.level);
                     let Some(same) = same else { continue };
@@ -136,9 +137,10 @@ impl Forecast {
         let first = steps.start.min(self.mean.len());
         let end = steps.end.clamp(first, self.mean.len());
         let points = &self.mean[first..end];
+        // One possible total for each run of past errors that is as long as the range.
         let sums = self.spread.sums(first, points);
         if sums.is_empty() {
-            // The error correlation is unknown, so assume perfect correlation.
+            // Without such a run, the correlation of the errors is unknown. Assume it is perfect.
             return self.correlated_sum(first..end, level);
         }
 

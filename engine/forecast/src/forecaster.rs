@@ -1,8 +1,9 @@
 //! Continuous forecasting of one series. Refits daily and after level shifts, evaluates past
 //! forecasts against new observations, and falls back to a baseline that performs better.
 //!
-//! Each lead day is evaluated separately and has its own adaptive intervals (see
-//! [`crate::online`]), because the errors at one lead time do not predict those at another.
+//! A lead day is how far ahead a forecast looks: the first covers its first 24 hours. Each is
+//! evaluated separately and has its own adaptive intervals (see [`crate::online`]), because the
+//! errors at one lead time do not predict those at another.
 
 use crate::forecast::{Band, Forecast};
 use crate::members::Kind;
@@ -53,6 +54,7 @@ pub struct LeadAccuracy {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Forecaster {
     settings: ForecastConfig,
+    /// The calibration of each lead day.
     days: Vec<OnlineCalibration>,
     /// Issued forecasts, newest first.
     #[serde(rename = "said")]
@@ -117,6 +119,7 @@ impl Forecaster {
     /// Keeps a new forecast for evaluation, and drops what the old ones no longer need.
     fn issue(&mut self, forecast: Forecast, observed_until: Timestamp) {
         self.issued.push_front(forecast);
+        // The newest ones, about one per lead day, are still being evaluated.
         self.issued.truncate(RETAINED_FORECASTS + self.days.len());
         for issued in &mut self.issued {
             // The whole horizon has been observed, so this forecast is only needed for display.
@@ -132,6 +135,8 @@ impl Forecaster {
         let from = self.evaluated_until.map_or(series.len(), |seen| series.index_of(seen));
         for at in from..series.len() {
             let time = series.time(at);
+            // `from` is clamped to the series, so it may point at a value that was already
+            // evaluated. Filled values are imputed, and say nothing about accuracy.
             let is_evaluated = self.evaluated_until.is_some_and(|seen| time < seen);
             if is_evaluated || series.filled().binary_search(&at).is_ok() {
                 continue;

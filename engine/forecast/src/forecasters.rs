@@ -1,4 +1,6 @@
 //! Runs one forecaster per subject of a history, advancing hourly.
+//!
+//! A subject is one series, such as the events of a region. Hours count from the Unix epoch.
 
 use crate::forecast::Forecast;
 use crate::forecaster::{Forecaster, ForecasterEvent, LeadAccuracy};
@@ -123,14 +125,17 @@ impl Forecasters {
     }
 }
 
-/// Returns whether history was sent for hours that a forecaster has already seen. Its model and
-/// its errors then rest on wrong counts. Late events only change the last hour or two.
+/// Returns whether the counts of more than two hours have grown markedly since a forecaster saw
+/// them, as when old logs are sent. Its model and its errors then rest on wrong counts. Events that
+/// are merely late change only the last hour or two.
 fn is_rewritten(old: &Series, new: &Series) -> bool {
     const LATE_HOURS: usize = 2;
     const TOLERATED_GROWTH: f64 = 1.2;
 
+    // Align the two series. If the new one starts earlier, older history has arrived.
     let Ok(skipped) = usize::try_from(new.time(0).hour() - old.time(0).hour()) else { return true };
     let pairs = old.values().iter().skip(skipped).zip(new.values());
+    // The added 1 keeps a single event in a quiet hour from counting as growth.
     pairs.filter(|(old, new)| **new > TOLERATED_GROWTH * **old + 1.0).count() > LATE_HOURS
 }
 

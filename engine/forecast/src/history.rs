@@ -107,6 +107,7 @@ impl fmt::Display for Subject {
 /// The counts of all subjects.
 #[derive(Clone, Debug, Default)]
 pub struct History {
+    /// Each subject's counts, by hours since the Unix epoch.
     counts: BTreeMap<Subject, BTreeMap<i64, u64>>,
 }
 
@@ -133,12 +134,14 @@ impl History {
                     add(region, None, measure);
                 }
             }
+            // A source has one series for all classes and regions together.
             if !source.is_empty() {
                 add(None, Some(source), measure);
             }
         }
     }
 
+    /// Returns the latest hour that has a count.
     pub fn last(&self) -> Option<i64> {
         self.counts.values().filter_map(|hours| hours.keys().next_back()).max().copied()
     }
@@ -184,6 +187,7 @@ impl History {
     }
 }
 
+/// Returns the number of recent hours that models are fitted to.
 pub const fn fit_window_hours() -> i64 {
     (FITTED_SEASONS * Grid::HOURLY.seasons().long) as i64
 }

@@ -3,14 +3,16 @@
 /// Twenty years of hours, or 3 MB. A larger table cannot be hourly counts.
 pub const MAX_ROWS: usize = 175_200;
 
-/// Without this limit, one row with a wrong year would allocate memory for every hour in between.
+/// Maximum length of a series. Without it, one row with a wrong year would allocate memory for
+/// every hour in between.
 pub const MAX_STEPS: usize = 175_200;
 
 /// Number of recent long seasons that models are fitted to. Older values have little predictive
 /// value for next week, and fitting a quarter of hourly data takes under ten milliseconds.
 pub const FITTED_SEASONS: usize = 13;
 
-/// In long seasons. Beyond a week, a forecast is only the weekly profile and a guess at its level.
+/// The longest forecast, in long seasons (weeks). Beyond a week, a forecast is only the weekly
+/// profile and a guess at its level.
 pub const MAX_HORIZON_SEASONS: usize = 1;
 
 /// Maximum absolute value. Keeps squared sums over a series far from overflow.

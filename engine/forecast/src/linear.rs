@@ -55,6 +55,7 @@ impl DesignMatrix {
     /// Returns the coefficients for the row `weights` (all 1 if empty), or `None` if singular.
     pub(crate) fn solve(&self, priors: &[Prior], weights: &[f64]) -> Option<Vec<f64>> {
         let columns = self.columns;
+        // Accumulate the upper triangle of X'WX in `gram`, row-major, and X'Wy in `right`.
         let mut gram = vec![0.0; columns * columns];
         let mut right = vec![0.0; columns];
         for (index, (row, target)) in
@@ -89,6 +90,7 @@ impl DesignMatrix {
         for _ in 0..rounds {
             let residuals = self.residuals(&coefficients);
             let bound = HUBER * MAD_TO_SD * median(residuals.iter().map(|residual| residual.abs()));
+            // Most rows fit exactly, which leaves no scale to weigh the others by.
             if bound <= 0.0 {
                 break;
             }

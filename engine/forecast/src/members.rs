@@ -39,6 +39,7 @@ macro_rules! catalogue {
                 match self { $(Self::$kind => <$member>::NAME,)+ }
             }
 
+            /// Returns the minimum number of values for fitting.
             pub fn needs(self, seasons: Seasons) -> usize {
                 match self { $(Self::$kind => <$member>::min_len(seasons),)+ }
             }

@@ -5,6 +5,9 @@
 //! can replace the ensemble: the profile method for counts if it is about as accurate, otherwise
 //! any method that is better both overall and on most origins. Strongly seasonal series always use
 //! the ensemble, because simple methods that won on a few origins lost on the following ones.
+//!
+//! An origin is a point in the past from which a forecast is made and compared with what followed.
+//! For hourly data, the short season is a day and the long one a week.
 
 use crate::forecast::{Band, Forecast, WeightedMethod};
 use crate::limits::{MAX_HORIZON_SEASONS, MAX_LEVELS};
@@ -68,6 +71,7 @@ pub struct Model {
     spread: Residuals,
     strength: Strength,
     shift: Option<Shift>,
+    /// Whether the series was too short for full validation.
     weak: bool,
 }
 
@@ -110,6 +114,7 @@ impl Selection {
     ) -> Self {
         let (pool, others): (Vec<&MethodEvaluation>, Vec<&MethodEvaluation>) =
             records.iter().partition(|record| Kind::ENSEMBLE.contains(&record.kind));
+        // No member could be fitted, as for a short series, so combine the simple methods.
         if pool.is_empty() {
             return Self::ensemble(&others, validation);
         }
@@ -233,6 +238,7 @@ impl Model {
     }
 }
 
+/// Drops the values before a level shift, which describe a level that no longer holds.
 fn after_shift(series: Series, shift: Option<Shift>) -> Series {
     shift.map(|shift| series.since(series.index_of(shift.at))).unwrap_or(series)
 }

@@ -112,6 +112,7 @@ impl<'a> Observations<'a> {
         self.long(at) % self.seasons.short
     }
 
+    /// Keeps only the first `values` values.
     pub fn until(self, values: usize) -> Self {
         Self { z: &self.z[..values.min(self.z.len())], ..self }
     }
@@ -125,6 +126,7 @@ impl<'a> Observations<'a> {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Series {
     grid: Grid,
+    // The step of the first value, counted from the Unix epoch.
     first: i64,
     values: Vec<f64>,
     /// Indices of imputed values, ascending.
@@ -217,6 +219,7 @@ impl Series {
         Self { grid: self.grid, first, values: self.values[steps..].to_vec(), filled }
     }
 
+    /// Returns the recent part of the series, to which models are fitted.
     pub(crate) fn fit_window(&self) -> Self {
         let max = FITTED_SEASONS * self.grid.seasons.long;
         self.since(self.len().saturating_sub(max))

@@ -86,6 +86,7 @@ pub fn all(series: &Series) -> Vec<Shift> {
 /// Moves each bound to the best split between its neighbours and removes those that are not
 /// significant. Returns one split per remaining interior bound.
 fn prune(days: &[f64], bounds: &mut Vec<usize>) -> Vec<Split> {
+    // `near` is three consecutive bounds, as indices into `days`. The middle one is tested.
     let evaluate = |near: &[usize]| Split::new(&days[near[0]..near[2]], near[1] - near[0]);
 
     // Terminates because every iteration but the last removes a bound.
@@ -120,6 +121,7 @@ fn refine_bounds(days: &[f64], bounds: &mut [usize]) {
     }
 }
 
+/// Returns the index of the split with the least evidence. Failing the rank test counts as none.
 fn weakest(splits: &[Split]) -> Option<usize> {
     let strength = |at: &usize| {
         let split = &splits[*at];
@@ -171,9 +173,11 @@ impl DailyLevels {
 
 /// The evidence for a shift between two adjacent runs of days.
 struct Split {
+    /// The medians before and after the split.
     levels: [f64; 2],
     /// Level difference divided by the day-to-day spread on both sides.
     spreads: f64,
+    /// The p-value of the rank test.
     chance: f64,
 }
 
@@ -208,6 +212,7 @@ impl Split {
 fn best_split(days: &[f64]) -> (usize, f64) {
     let (split, statistic) = pettitt(days);
     let n = days.len() as f64;
+    // Pettitt's approximation of the p-value.
     let chance = 2.0 * (-6.0 * statistic * statistic / (n * n * n + n * n)).exp();
     (split, if n > 0.0 { chance.min(1.0) } else { 1.0 })
 }

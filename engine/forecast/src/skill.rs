@@ -38,6 +38,7 @@ impl Skill {
         let report = report.ok().filter(|report| report.windows >= MIN_DAYS)?;
 
         let naive = report.lines.iter().find(|line| line.name == Kind::Seasonal.name())?;
+        // The model's own line comes first, and each line has one measure per horizon.
         let own = report.lines.first()?;
         Some(Self {
             days: report.windows,
@@ -47,7 +48,8 @@ impl Skill {
     }
 
     pub fn beats_naive(&self) -> bool {
-        // Rounding must not decide for a model that only repeats the previous day.
+        // The margins keep a model that only repeats the previous day from winning by a rounding
+        // error.
         self.error < 0.999 * self.naive_error - 1e-9
     }
 }

@@ -16,6 +16,8 @@
 //! On a log scale, a few large residuals can yield bounds many times larger than any observation.
 //! Bounds are therefore clamped to the observed range, extended to include the point forecast, plus
 //! a margin.
+//!
+//! An origin is a point in the past from which a forecast is made and compared with what followed.
 
 use crate::scale::Scale;
 use crate::stats::{
@@ -229,6 +231,7 @@ impl Residuals {
         }
 
         if scenarios > 0.0 {
+            // As in `above`, one pseudo-scenario keeps the result away from 0 and 1.
             lower_bound.max((exceeding + 0.5) / (scenarios + 1.0))
         } else {
             lower_bound
@@ -266,6 +269,7 @@ impl Residuals {
         value.clamp(low.min(point) - margin, high.max(point) + margin)
     }
 
+    /// Returns the typical error at `step`, or the last one beyond the horizon.
     fn size(&self, step: usize) -> f64 {
         self.sizes.get(step).or(self.sizes.last()).copied().unwrap_or(0.0)
     }

@@ -18,6 +18,7 @@ impl Trend {
     /// Tests for a trend by comparing values at the same position in different seasons.
     pub fn estimate(values: &[f64], season: usize) -> Self {
         let season = season.max(1);
+        // The number of rising pairs minus the number of falling ones.
         let mut score = 0.0;
         let mut variance = 0.0;
         let mut slopes = Vec::new();

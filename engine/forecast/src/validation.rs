@@ -1,6 +1,9 @@
 //! Rolling-origin validation with fixed coefficients (Tashman, "Out-of-sample tests of forecasting
 //! accuracy", IJF 2000). Each method is fitted once and then forecasts from several origins with
 //! updated state. This costs a tenth of refitting at each origin and penalizes overfitting more.
+//!
+//! An origin is a point in the past from which a forecast is made and compared with what followed.
+//! For hourly data, the short season is a day and the long one a week.
 
 use crate::member::Observations;
 use crate::members::{Fit, Kind, range};
@@ -31,12 +34,16 @@ impl ValidationPlan {
         let short = seasons.short;
         // The training length that the most demanding methods need.
         let ample = 2 * seasons.long + short;
+        // The distances from the first origin to the last, with one origin per short season.
         let full_span = (ORIGINS - 1) * short;
         let min_span = (MIN_ORIGINS - 1) * short;
 
         let (horizon, min_training) = if values >= horizon + ample + full_span {
             (horizon, values - horizon - full_span)
         } else {
+            // Forecast at most a quarter of the series. Reserve enough training values for all
+            // methods, or else for the two autoregressions, which need four short seasons, or else
+            // half of the values.
             let horizon = horizon.min((values / 4).max(1));
             let known = values - horizon;
             let training = [ample, 4 * short].into_iter().find(|length| known >= length + min_span);
@@ -56,8 +63,8 @@ impl ValidationPlan {
         self.horizon < horizon || self.origins.len() < ORIGINS
     }
 
-    /// Returns the origins whose forecast windows overlap little with that of `origin`, or all
-    /// origins if there are none.
+    /// Returns the indices of the origins that are not adjacent to the one with index `origin`, so
+    /// that their forecasts overlap little with its own. Returns all if there are none.
     pub(crate) fn others(&self, origin: usize) -> impl Iterator<Item = usize> + '_ {
         let count = self.origins.len();
         let is_far = move |other: &usize| other.abs_diff(origin) > 1;
@@ -118,6 +125,7 @@ impl<'a> ScaledSeries<'a> {
 pub(crate) struct Validation<'a> {
     pub(crate) scaled: ScaledSeries<'a>,
     pub(crate) plan: ValidationPlan,
+    /// For each value, whether it was observed and not imputed.
     observed: Vec<bool>,
 }
 

@@ -18,6 +18,7 @@ pub enum Threshold {
 }
 
 impl Threshold {
+    /// Returns the threshold for each of the `steps` after `series`.
     pub fn by_step(self, series: &Series, steps: usize) -> Vec<f64> {
         match self {
             Self::Value(value) => vec![value; steps],

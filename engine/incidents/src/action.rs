@@ -1,4 +1,7 @@
 //! Turns an analyst's action into records and updates of findings.
+//!
+//! Of merged incidents, the oldest ID is the leader, and the others are its aliases. Filing is the
+//! automatic assignment of findings to incidents.
 
 mod annotate;
 
@@ -24,6 +27,7 @@ pub struct Update {
     pub status: Option<TriageStatus>,
     /// Requires the status closed. True and false positives also label the findings.
     pub reason: Option<ClosingReason>,
+    /// `Some(None)` removes the assignee.
     pub assignee: Option<Option<Text>>,
     pub contained: Option<bool>,
     /// The findings that the analyst saw. Only their status changes; the default is all.
@@ -254,7 +258,7 @@ impl Planner<'_> {
             self.note(id, Change::Contained(contained));
         }
 
-        // This must be the first update of findings, because it counts them.
+        // `set_status` counts all planned updates of findings, so it must precede the others.
         if let Some(status) = update.status {
             self.set_status(status, update)?;
         }
@@ -288,14 +292,16 @@ impl Planner<'_> {
         }
     }
 
-    /// Assigns the incident `id`, which also replaces the assignments of `merged`.
+    /// Assigns the incident `id`, which also replaces the assignments of `merged`. Outside a merge,
+    /// both are the same incident.
     fn assign(&mut self, id: IncidentId, assignee: Option<Text>, merged: IncidentId) {
         let mut clock = VClock::new();
         for log in [id, merged].iter().filter_map(|id| self.snapshot.journal.logs.get(id)) {
             clock.merge(log.assignee().read_ctx().add_clock);
         }
 
-        // Counting by time keeps one writer's assignments ordered across merged incidents.
+        // A vector clock replaces the assignments that it covers. Its counter is the time, because
+        // counters per incident could not be compared after a merge.
         let writer = self.stamp.replica;
         let micros = self.stamp.wall.micros().unsigned_abs();
         clock.apply(Dot::new(writer, micros.max(clock.get(&writer) + 1)));
@@ -343,12 +349,14 @@ impl Planner<'_> {
 
         let is_new_reason =
             update.reason.is_some() && update.reason != self.incident.closing_reason;
+        // If no finding changes, only a corrected closing reason is worth an entry.
         let findings = match self.effects.findings.len() as u64 {
             0 if is_new_reason && self.incident.is_closed() => total,
             0 => return Ok(()),
             changed => changed,
         };
 
+        // Acknowledging a closed incident reopens it, and the history shows both steps.
         if self.incident.is_closed() && wanted == TriageStatus::InProgress {
             let reopening = Change::Status { status: TriageStatus::Open, reason: None, findings };
             self.note(self.incident.id, reopening);
@@ -402,7 +410,8 @@ impl Planner<'_> {
         self.note(self.incident.id, Change::Merged { other: other.id });
         self.pin(other);
 
-        // Without this entry, the later assignment would win, even if it removed an assignee.
+        // Repeat the surviving assignment. Otherwise the later assignment of the two incidents
+        // could win, even if it removed an assignee.
         let was_assigned = |incident: &IncidentRecord| {
             let log = self.snapshot.journal.logs.get(&incident.id);
             log.is_some_and(|log| !log.assignee().read().val.is_empty())
@@ -430,6 +439,7 @@ impl Planner<'_> {
             return Err(Error::NothingToSplit);
         }
 
+        // Each finding yields a few possible incident IDs. Take the first that is unused.
         let journal = &self.snapshot.journal;
         let new = moved
             .iter()

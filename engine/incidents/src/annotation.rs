@@ -33,7 +33,8 @@ pub struct PinnedEvent {
 }
 
 impl PinnedEvent {
-    /// Returns the stored form. It is plain text, so that an erasure finds the names in it.
+    /// Returns the stored form: the time in microseconds, the summary and the record, separated by
+    /// newlines. It is plain text, so that an erasure of personal data finds the names in it.
     pub(crate) fn to_text(&self) -> String {
         let summary = shorten(self.summary.replace('\n', " "), MAX_PINNED_SUMMARY_BYTES);
         shorten(format!("{}\n{summary}\n{}", self.time.micros(), self.record), MAX_COMMENT_BYTES)

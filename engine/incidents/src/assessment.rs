@@ -1,4 +1,7 @@
 //! Weighs the findings before they are grouped: relevance, escalations and risk.
+//!
+//! Relevance is the estimated probability of a true positive, and noise is findings that resemble
+//! false positives. An escalation raises a finding's severity because of other findings.
 
 use crate::Records;
 use crate::risk::relevance::Estimates;
@@ -28,7 +31,7 @@ impl Assessment {
     ) -> Self {
         let (mut relevance, mut benign) = estimate_relevance(findings, filings, triage);
 
-        // A closed attack still happened, so it remains a cause.
+        // Closed findings are included: the attack still happened, and can escalate others.
         let mut escalations = Escalations::new(findings, filings, chains, &benign);
         // A finding that takes part in an escalation is not noise after all.
         for id in benign.noise.extract_if(.., |id| escalations.involves(*id)) {

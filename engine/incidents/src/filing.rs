@@ -7,6 +7,10 @@
 //!    histories say so. This stops once a person has acted on it, except that nothing stays
 //!    hidden in a background incident.
 //! 4. An incident without findings becomes an alias of the one that has its anchor.
+//!
+//! Of merged incidents, the oldest ID is the leader, and the others are its aliases. An incident's
+//! anchor is the finding that its ID derives from. Background is failed guessing and scanning from
+//! outside.
 
 use crate::journal::{Journal, Log, pair};
 use crate::record::{Change, Marker, Record, after};
@@ -20,7 +24,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The findings by ID.
 pub(crate) type Findings<'a> = BTreeMap<FindingId, &'a Finding>;
 
-/// Returns the fingerprint of a group's key.
+/// Returns the fingerprint of what a group's findings have in common. It has the form of an ID.
 pub(crate) fn key(group: &Incident) -> Option<IncidentId> {
     group.id.parse().ok()
 }
@@ -155,7 +159,7 @@ impl<'a> Filer<'a> {
         let leader = self.journal.leader(target);
         let others: BTreeSet<_> = present.iter().map(|id| self.journal.leader(*id)).collect();
         for other in others.into_iter().filter(|other| *other != leader) {
-            // Two large cases that share a group are not necessarily one attack.
+            // Two incidents that each span several groups need not be one attack for sharing one.
             let are_wide = placement(leader) == Placement::Indivisible
                 && placement(other) == Placement::Indivisible;
             if !are_wide && !self.journal.are_separated(leader, other) {
@@ -172,7 +176,7 @@ impl<'a> Filer<'a> {
         for finding in arriving {
             let previous = self.records.membership(finding);
             let stamp = previous.map_or(self.stamp, |filed| after(self.stamp, filed.marker.stamp));
-            // Only a pinned write can replace a pinned one.
+            // An analyst's action pins a membership, and only a pinned write can replace it.
             let is_pinned = previous.is_some_and(|filed| filed.marker.is_pinned);
             let marker = Marker { is_pinned, stamp };
             self.changes.push(Record::Membership(finding, LWWReg { val: target, marker }));
@@ -186,7 +190,8 @@ impl<'a> Filer<'a> {
         }
     }
 
-    /// Opens an incident, whose anchor is the earliest of `findings` that has an unused ID.
+    /// Opens an incident, whose anchor is the earliest of `findings` that has an unused ID. If all
+    /// are in use, the findings join the incident with the first ID.
     fn open(&mut self, group: &Incident, findings: &[FindingId]) -> Option<IncidentId> {
         let mut anchors: Vec<_> = findings.iter().filter_map(|id| self.findings.get(id)).collect();
         anchors.sort_by_key(|finding| (finding.first_seen, finding.id));
@@ -218,7 +223,8 @@ impl<'a> Filer<'a> {
             let Some(heir) = anchor.and_then(|finding| self.filed(finding)) else { continue };
 
             match journal.links.get(&pair(heir, id)) {
-                // Every node derives this stamp from the separation, and so writes the same record.
+                // The two were separated, so this entry must be later to take effect. Every node
+                // derives the same stamp, and so writes the same record.
                 Some(separation) => {
                     let stamp = after(separation.stamp, separation.stamp);
                     let change = Change::Absorbed { other: id };

@@ -144,7 +144,8 @@ impl Snapshot {
             items.push(stamped_item(attachment, activity));
         }
 
-        // An action files its incident first if that is still to do.
+        // An action on an incident that is not stored yet also writes its opening, with the same
+        // stamp. Such automatic entries come first.
         items.sort_by_key(|(stamp, item)| (*stamp, item.author.is_some()));
         items.into_iter().map(|(_, item)| item).collect()
     }

@@ -12,8 +12,9 @@ const GENERATION_BITS: u32 = 4;
 
 /// An incident's ID, such as `inc-3fa92b01c770`.
 ///
-/// It begins like the ID of the finding that opened the incident, its *anchor*. An ID therefore
-/// resolves even if it was shown before it was stored, and another node chose a different one.
+/// It begins like the ID of the finding that opened the incident, its *anchor*. An ID may be shown
+/// before it is stored, and another node may then store a different one. The anchor still leads
+/// from the shown ID to the incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct IncidentId(u64);
@@ -44,6 +45,7 @@ impl IncidentId {
     }
 }
 
+/// Reduces a finding's ID to its top 44 bits, which precede the generation in an incident's ID.
 const ANCHOR_SHIFT: u32 = u128::BITS - ID_BITS + GENERATION_BITS;
 
 const fn prefix(finding: FindingId) -> u64 {

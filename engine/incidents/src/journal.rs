@@ -1,4 +1,7 @@
 //! An index of the entries and comments by incident, with merged incidents united.
+//!
+//! Of merged incidents, the oldest ID is the leader, and the others are its aliases. An incident's
+//! reach is its severity, its tactics and its number of victims.
 
 use crate::record::{AttachmentKind, Change, Comment, Entry, Record};
 use crate::{CommentId, IncidentId, Reach, Records};
@@ -95,6 +98,7 @@ impl Log {
         })
     }
 
+    /// Replays the assignments. The register has several values after concurrent ones.
     pub(crate) fn assignee(&self) -> MVReg<Option<Text>, Replica> {
         let mut register = MVReg::new();
         for entry in &self.entries {

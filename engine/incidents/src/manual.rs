@@ -41,11 +41,13 @@ pub fn finding(title: &str, severity: Severity, now: Timestamp) -> Option<Replic
         missing: BTreeMap::new(),
         labels: Indicators::default(),
     };
+    // The finding comes from no log, so it has no position and no events.
     let count = SourceCount { source: 0, segment: 0, offset: 0, verdicts: 0 };
     Some(ReplicatedFinding::from_finding(&finding, count))
 }
 
-/// Gives a group the analyst's title, if an analyst opened it. No detection is without events.
+/// Gives a group the analyst's title, if an analyst opened it. Only such a group has no events, so
+/// a log source with the same prefix in its name cannot pass for one.
 pub(crate) fn retitle(group: &mut Incident) {
     if let Entity::Source(name) = &group.entity
         && let Some(title) = name.strip_prefix(ENTITY_PREFIX).filter(|_| group.count == 0)

@@ -17,6 +17,7 @@ pub struct Reach {
 impl Reach {
     pub(crate) fn new<'a>(severity: Severity, findings: impl Iterator<Item = &'a Finding>) -> Self {
         let mut extent = Extent::of(findings);
+        // An anomaly names no tactic.
         extent.classes.remove(&FindingClass::Anomaly);
         Self {
             severity: Some(severity),
@@ -25,7 +26,8 @@ impl Reach {
         }
     }
 
-    /// Adds `other`, and returns the part of it that was new, if any.
+    /// Adds `other`, and returns the part of it that was new, if any. That part has the new total
+    /// of victims, or 0 if they have not increased.
     pub(crate) fn extend(&mut self, other: &Self) -> Option<Self> {
         let growth = Self {
             severity: other.severity.filter(|_| other.severity > self.severity),

@@ -162,7 +162,8 @@ impl Comment {
         if self.text.marker != other.text.marker {
             return self.text.merge(other.text);
         }
-        // Nodes that applied overlapping erasures in another order have masked it differently.
+        // The same edit differs between nodes that applied overlapping erasures in different
+        // orders. All of them choose the shorter text, so that they converge.
         let length = |text: &Option<String>| text.as_ref().map(String::len);
         if (length(&other.text.val), &other.text.val) < (length(&self.text.val), &self.text.val) {
             self.text = other.text;
@@ -197,7 +198,7 @@ pub enum AttachmentKind {
 }
 
 pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {
-    // Encoding fails only above the size of any message.
+    // 1 is the format version. Encoding fails only for a value larger than any message.
     codec::encode(1, value).unwrap_or_default()
 }
 
@@ -273,6 +274,7 @@ impl Record {
             (Self::Membership(_, own), Self::Membership(_, other)) => own.merge(other),
             (Self::Comment(own), Self::Comment(other))
             | (Self::Attachment(_, own), Self::Attachment(_, other)) => own.join(*other),
+            // Several nodes wrote the same entry, and the earliest wins.
             (Self::Entry(own), Self::Entry(other)) if other.stamp < own.stamp => *own = other,
             _ => {}
         }

@@ -77,6 +77,7 @@ impl Records {
         self.all.range(from..=to)
     }
 
+    /// Returns the register that holds the incident under which a finding is filed.
     pub(crate) fn membership(&self, finding: FindingId) -> Option<&LWWReg<IncidentId, Marker>> {
         match self.all.get(&finding.0)? {
             Record::Membership(_, incident) => Some(incident),
@@ -87,6 +88,7 @@ impl Records {
     /// Returns the history entry for a step of a response, or `None` until its finding is filed.
     pub fn response_entry(&self, note: &ResponseNote) -> Option<Record> {
         let incident = self.membership(note.finding)?.val;
+        // The stamp names no node, so that every node derives the same record.
         let stamp = Stamp { wall: note.at, ..Stamp::default() };
         Some(Record::entry(incident, stamp, note.author.as_ref(), note.change.clone()))
     }

@@ -27,7 +27,7 @@ impl Snapshot {
                 .map(|id| findings[&id])
                 .filter(|finding| !self.assessment.escalations.is_demoted(finding));
             let reach = Reach::new(incident.summary.severity, evidence);
-            // Only growth is worth an entry.
+            // Stop unless the reach exceeds the recorded one.
             log.reach().extend(&reach)?;
 
             let last = log.entries.iter().rfind(|entry| matches!(entry.change, Change::Reached(_)));
@@ -108,12 +108,13 @@ impl Snapshot {
 
     /// Returns when an incident with these findings first exceeded what an analyst decided on.
     fn grown_at(&self, findings: &[&Finding], decided_at: Stamp) -> Option<Stamp> {
-        // An analyst's action pins the findings that the incident has at that time.
+        // An analyst's action pins the incident's findings, so the pinned ones were known.
         let marker = |finding: &Finding| Some(self.records.membership(finding.id)?.marker);
         let is_known = |finding: &&Finding| marker(finding).is_some_and(|marker| marker.is_pinned);
         let known = Extent::of(findings.iter().copied().filter(is_known));
 
         let grown_at = |finding: &&Finding| {
+            // Low findings and background, such as scans from outside, overturn no decision.
             if finding.severity < Severity::Medium
                 || self.assessment.escalations.is_demoted(finding)
             {

@@ -1,4 +1,8 @@
 //! Derives every incident from the findings and the records.
+//!
+//! Filing assigns findings to incidents. Of merged incidents, the oldest ID is the leader, and the
+//! others are its aliases. Noise is findings that resemble false positives, and an incident of only
+//! noise is folded out of the queue. Background is failed guessing and scanning from outside.
 
 use crate::Assessment;
 use crate::filing::{Filer, Findings, key};
@@ -152,6 +156,9 @@ impl Snapshot {
         self.apply(filer.changes);
     }
 
+    /// Sorts the queue before the folded and the closed incidents. Each part is ordered by
+    /// severity, with the background last, then by age, with intrusions first, and then by
+    /// priority.
     fn sort(&mut self, findings: &Findings<'_>, now: Timestamp) {
         let mut incidents = std::mem::take(&mut self.list.incidents);
 
@@ -186,6 +193,7 @@ impl Snapshot {
         self.assessment.escalations.precedence(incident.findings.iter().map(|id| findings[id]))
     }
 
+    /// Merges derived records, and remembers those that changed anything for the caller to store.
     fn apply(&mut self, changes: Vec<Record>) {
         let changes = self.records.changes(changes);
         if !changes.is_empty() {
@@ -213,7 +221,7 @@ impl Snapshot {
     pub(crate) fn incident_of(&self, finding: FindingId) -> IncidentId {
         match self.records.membership(finding) {
             Some(incident) => self.journal.leader(incident.val),
-            // The replica is full, but the finding must still be shown.
+            // A full store takes no new memberships, but the finding must still be shown.
             None => IncidentId::first(finding),
         }
     }

@@ -39,7 +39,7 @@ pub struct IncidentRecord {
     pub relevance: Option<f32>,
     /// The open findings that resemble false positives.
     pub noise: Vec<FindingId>,
-    /// They travel beside the record, whose positional encoding release 0.2.0 must still read.
+    /// Sent separately, because release 0.2.0 could not decode a record with another field.
     #[serde(skip)]
     pub annotations: Annotations,
 }

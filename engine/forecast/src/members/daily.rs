@@ -1,5 +1,8 @@
 //! Autoregression on day-over-day differences, which tracks a changing level and daily profile. For
 //! seasonal differencing, see Box and Jenkins, "Time series analysis", 1970, chapter 9.
+//!
+//! `past.z` holds the values on the modelling scale, such as their logarithms. For hourly data, the
+//! short season is a day and the long one a week.
 
 use super::lags;
 use crate::linear::{DesignMatrix, Prior, predict_next};
@@ -20,9 +23,11 @@ const ROUNDS: usize = 2;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Daily {
     season: usize,
+    /// The standard deviation of the differences, by which they are divided.
     spread: f64,
     lags: Vec<usize>,
     coefficients: Vec<f64>,
+    /// The largest past difference. Predictions are clamped to it, so that they cannot diverge.
     #[serde(rename = "most")]
     max_abs: f64,
 }
@@ -47,6 +52,7 @@ impl Member for Daily {
 
     fn fit(past: &Observations<'_>) -> Option<Self> {
         let Seasons { short, long } = past.seasons;
+        // A spread of 1 leaves the differences unscaled.
         let spread = std_dev(&Self::differences(past.z, short, 1.0));
         if spread <= 0.0 {
             return None;

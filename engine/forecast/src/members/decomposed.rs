@@ -1,6 +1,9 @@
 //! Classical decomposition with medians: a weekly profile around a moving average, plus an
 //! autoregression on the remainder. For the smooth counterpart, see Cleveland et al., "STL: a
 //! seasonal-trend decomposition procedure based on loess", 1990.
+//!
+//! `past.z` holds the values on the modelling scale, such as their logarithms. For hourly data, the
+//! short season is a day and the long one a week.
 
 use super::lags;
 use crate::linear::{DesignMatrix, Prior, predict_next};
@@ -91,6 +94,7 @@ impl Member for Decomposed {
         let lags = lags([1, 2, short, short + 1, 2 * short, long], remainder.len());
         let design = DesignMatrix::autoregression(&remainder, &lags)?;
         let priors = vec![Prior { strength: RIDGE * variance, mean: 0.0 }; lags.len()];
+        // No row weights: all rows count equally.
         let coefficients = design.solve(&priors, &[])?;
         let largest = remainder.iter().map(|value| value.abs()).fold(0.0, f64::max);
         let max_abs = MAX_REMAINDER_RATIO * largest;

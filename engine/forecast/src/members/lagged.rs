@@ -4,6 +4,9 @@
 //! The coefficients are shrunk towards a double seasonal autoregression on the previous hour, day
 //! and week. This is the ARMA benchmark in Taylor, "Short-term electricity demand forecasting using
 //! double seasonal exponential smoothing", JORS 2003.
+//!
+//! `past.z` holds the values on the modelling scale, such as their logarithms. For hourly data, the
+//! short season is a day and the long one a week.
 
 use super::{lags, range};
 use crate::linear::{DesignMatrix, Prior, predict_next};
@@ -27,17 +30,21 @@ const HARMONICS: usize = 2;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Lagged {
+    /// Values are standardized as `(z - centre) / spread`.
     centre: f64,
     spread: f64,
     lags: Vec<usize>,
+    /// The number of time-of-day indicators.
     hours: usize,
     /// Ordered as lags, harmonics, intercept, hours.
     coefficients: Vec<f64>,
+    /// With `high`, the bounds of standardized predictions, which keep them from diverging.
     low: f64,
     high: f64,
 }
 
 impl Lagged {
+    /// Returns which of the `hours` time-of-day indicators applies at index `at`.
     fn hour(past: &Observations<'_>, hours: usize, at: usize) -> usize {
         past.short(at) * hours / past.seasons.short
     }
@@ -51,7 +58,9 @@ impl Lagged {
     }
 }
 
-/// Returns the coefficient towards which `lag`, one of `all` lags, is shrunk.
+/// Returns the coefficient towards which `lag`, one of `all` lags, is shrunk. The numbers predict
+/// 3/4 of last week's value and 1/4 of yesterday's, plus 0.6 times the error that this rule made
+/// one step earlier. That error yields the negative terms, such as −0.45 = −0.6 · 0.75.
 fn prior(lag: usize, seasons: Seasons, all: &[usize]) -> f64 {
     let Seasons { short, long } = seasons;
     if !all.contains(&long) {
@@ -111,6 +120,7 @@ impl Member for Lagged {
         }
         priors[lags.len() + 2 * HARMONICS].strength = RIDGE_INTERCEPT;
 
+        // No row weights: all rows count equally.
         let coefficients = design.solve(&priors, &[])?;
         let (low, high) = range(&standardized);
         Some(Self { centre, spread, lags, hours, coefficients, low, high })

@@ -5,6 +5,9 @@
 //! forecasting", EJOR 2010. The forecast averages several good parameter sets, which is more
 //! accurate than using the best one (Hyndman and Athanasopoulos, "Forecasting: principles and
 //! practice", 13.4).
+//!
+//! `past.z` holds the values on the modelling scale, such as their logarithms. For hourly data, the
+//! short season is a day and the long one a week.
 
 use crate::member::{Member, Observations};
 use crate::series::Seasons;
@@ -83,7 +86,8 @@ impl<const N: usize> States<N> {
         }
     }
 
-    /// Updates the states with the next value and returns the errors of the previous step.
+    /// Updates the states with the next value, which is at the positions `short` and `long` of the
+    /// two seasons. Returns the errors of the previous step.
     fn step(&mut self, z: f64, short: usize, long: usize, gains: &Gains<N>) -> [f64; N] {
         let daily = &mut self.short[short];
         let weekly = &mut self.long[long];
@@ -111,6 +115,8 @@ fn grid() -> Gains<SETS> {
 /// Returns the summed absolute one-step errors, by candidate autocorrelation and set of gains.
 fn losses(past: &Observations<'_>, gains: &Gains<SETS>) -> [[f64; SETS]; CARRY.len()] {
     let long = past.seasons.long;
+    // Skip the first two long seasons, from which the states were initialized. A short series skips
+    // only one, so that enough errors remain.
     let burn_in = if past.z.len() < 3 * long { long } else { 2 * long };
 
     let mut states = States::<SETS>::start(past);
@@ -171,6 +177,7 @@ impl Member for Smoothed {
             states.step(*z, past.short(at), past.long(at), &gains);
         }
 
+        // The last error persists into the forecast, and fades by its autocorrelation.
         let mut carried = states.error;
         let level = mean(&states.level);
         let mut forecast = Vec::with_capacity(horizon);

@@ -4,6 +4,9 @@
 //! Window counts alone cannot separate a good rule from one that alerts too rarely or too often: a
 //! single window over the whole horizon has a precision and recall of 1. Per-step counts are
 //! therefore the deciding metric.
+//!
+//! An origin is a point in the past from which a forecast is made and compared with what followed.
+//! The long season is a week.
 
 use super::{WindowRule, merge_runs, steps};
 use crate::forecast::Forecast;

@@ -65,6 +65,7 @@ impl<'a> Planner<'a> {
                 text: LWWReg { val: Some(text), marker: self.stamp },
             };
             self.effects.records.push(Record::Attachment(kind, Box::new(attachment)));
+            // An attachment's ID derives from its stamp, so each needs its own.
             self.stamp = after(self.stamp, self.stamp);
         }
         Ok(())
@@ -81,13 +82,14 @@ impl<'a> Planner<'a> {
         for tag in self.attached(AttachmentKind::Tag) {
             if tag.text.val.as_ref().is_some_and(|name| removed.contains(name)) {
                 self.note(tag.incident, Change::Withdrawn(tag.id()));
+                // `attach` still sees the removed tag in the snapshot, so make room for it.
                 limit += 1;
             }
         }
         self.attach(AttachmentKind::Tag, added, limit)
     }
 
-    /// Also erases the copy of the event, which may hold a secret.
+    /// Unpins an event, and erases its copy, which may hold a secret.
     fn unpin(&mut self, id: CommentId) -> Result<(), Error> {
         let pin = self.attached(AttachmentKind::Pin).into_iter().find(|pin| pin.id() == id);
         let mut pin = pin.ok_or(Error::UnknownPin(id))?.clone();
@@ -98,6 +100,7 @@ impl<'a> Planner<'a> {
         Ok(())
     }
 
+    /// Overrides the detected severity. `None`, or choosing the detected one, ends the override.
     fn choose_severity(&mut self, chosen: Option<Severity>) {
         let current = self.incident.summary.severity;
         let detected = self.incident.annotations.detected_severity.unwrap_or(current);

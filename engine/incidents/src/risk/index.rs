@@ -1,4 +1,6 @@
 //! The contributions to the risk of each host and account, from which it follows at any time.
+//!
+//! A signal is a model score that came close to the threshold, but produced no finding.
 
 use crate::risk::score::{self, Evidence, HALF_LIFE_SECS, MAX_SCORE};
 use detection::incidents::Escalations;
@@ -98,6 +100,7 @@ pub struct TriagedFinding<'a> {
 
 #[derive(Clone, Debug)]
 struct Contribution {
+    /// A hash of the class and the rules. Only the strongest contribution of a kind counts.
     kind: u64,
     /// With the points at the time of the last event.
     part: RiskPart,
@@ -180,6 +183,7 @@ impl RiskIndex {
     }
 
     fn add_signal(&mut self, id: FindingId, signal: &WeakSignal, subjects: &Subjects<'_>) {
+        // A signal's strength runs from 1 to 10.
         let part = RiskPart {
             finding: None,
             title: signal.class.hypothesis().into(),
@@ -208,6 +212,8 @@ impl RiskIndex {
         let criticality = score::criticality(filings.get(&id));
         let rule = finding.rules.counts.keys().next();
 
+        // A benign finding ends before any time, so it never counts. Its entity is still listed,
+        // with a score that has fallen.
         let contribution = |share: f64| Contribution {
             kind: score::kind(finding),
             part: RiskPart {
@@ -217,7 +223,7 @@ impl RiskIndex {
                 criticality,
                 points: score::points(finding, severity) * criticality * share,
             },
-            // A finding counts and decays at once, even if the clock of its log is ahead.
+            // This and `time` are capped by the filing time, since a log's clock may be ahead.
             since: Timestamp::from_micros(finding.first_seen.min(filed_at).hour() * 3_600_000_000),
             until: if is_benign { Some(Timestamp::from_micros(i64::MIN)) } else { closed_at },
         };
@@ -227,7 +233,7 @@ impl RiskIndex {
         for account in Subjects::compromised_accounts(finding) {
             self.add(account, true, contribution(1.0));
         }
-        // An outsider can put any name into a request.
+        // Only trust the accounts of internal activity: an outsider can claim any name.
         if is_internal {
             for account in subjects.acting_accounts(finding) {
                 self.add(account, true, contribution(ACTOR_SHARE));

@@ -5,6 +5,9 @@
 //!
 //! A low estimate alone folds nothing. An attack on a noisy rule is rare, so no regression would
 //! learn to expect it; a finding must also resemble the false positives in its details.
+//!
+//! A finding's kind is its class, rules and severity. Folding a finding takes it out of the
+//! analysts' queue as noise. A routine is a kind that analysts keep labelling as false.
 
 use crate::risk::score;
 use domain::entity::{Entity, hash_bytes};
@@ -69,7 +72,8 @@ impl Tally {
         ((self.real as f32 + 0.5) / (self.benign as f32 + 0.5)).ln()
     }
 
-    /// Attackers use ordinary programs too, so one true positive does not outweigh a routine.
+    /// Returns whether over 80% of the labels are false positives. Some true positives are
+    /// tolerated, because attackers use ordinary programs too.
     const fn is_benign(self) -> bool {
         self.benign > 4 * self.real
     }
@@ -122,7 +126,7 @@ impl Keys {
         let is_external = is_public && !filing.is_some_and(|filing| filing.is_internal);
 
         let details = DETAILS.into_iter().flat_map(terms);
-        // A host's own log names the host as the target.
+        // A host's own log names the host as the target, which would only repeat the entity.
         let targets = finding.targets.counts.keys();
         let targets =
             targets.filter(|target| finding.entity.with_text(|own| own != target.as_str()));
@@ -188,7 +192,7 @@ impl Tallies {
             && (entity.is_benign() || is_common)
             && finding.count <= kind.max_events.saturating_mul(MAX_GROWTH)
             && keys.details.iter().all(|key| is_benign(&key))
-            // The targets are a sample, which varies.
+            // Half of the targets suffice, because they are a sample that varies.
             && 2 * keys.targets.iter().filter(is_benign).count() >= keys.targets.len()
     }
 }
@@ -263,8 +267,9 @@ impl Estimates {
         estimates
     }
 
-    /// Unfolds findings on entities without labels, if a routine reaches more of them in a day than
-    /// it has labelled ones, or one of the organization's takes up several routines in a day.
+    /// Unfolds findings that are noise only by the labels of other entities, in two cases: their
+    /// kind reaches more new entities in a day than it has labelled ones, or their entity is
+    /// internal and shows several such kinds in a day.
     fn limit_transfers(&mut self, transferred: &[(&Finding, Keys)]) {
         let day = |finding: &Finding| finding.first_seen.hour().div_euclid(24);
         let mut entities = BTreeMap::<_, BTreeSet<_>>::new();
@@ -297,7 +302,7 @@ impl Estimates {
             && self.tallies.get(kind_key(finding)).benign >= MIN_FALSE_POSITIVES
     }
 
-    /// Withdraws the estimate of a finding that is not what it resembles.
+    /// Returns a finding to the queue, with a neutral estimate.
     pub fn unfold(&mut self, finding: FindingId) {
         self.by_finding.insert(finding, Relevance { probability: 0.5, is_noise: false });
     }

@@ -18,7 +18,8 @@ pub fn severity(finding: &Finding, escalations: &Escalations) -> Severity {
 
 /// Returns the points of a new finding for its own entity.
 pub fn points(finding: &Finding, severity: Severity) -> f64 {
-    // Anyone can guess at an account. That must not lock its owner out of a gateway.
+    // Guessing at an account counts as Low. Gateways deny access by risk, so anyone could otherwise
+    // lock out the account's owner.
     let is_guessed =
         finding.class == FindingClass::BruteForce && matches!(finding.entity, Entity::User(_));
     match severity {
