@@ -163,6 +163,7 @@ impl Cycle<'_> {
         new: &ClassModels,
     ) -> Option<TrialEvidence> {
         let start = later.first()?.time;
+        // `true` selects the separate sample of high-scoring rows.
         let mut unusual = self.recent.rows(class, true);
         unusual.retain(|row| row.time >= start);
 
@@ -188,6 +189,7 @@ impl Cycle<'_> {
                 return None;
             }
             let recipe = SamplingRecipe::from_point(point);
+            // A recipe for which training fails scores 0, since `None` would cancel the search.
             Some(self.rate_recipe(class, rows, recipe).unwrap_or_default())
         };
 
@@ -241,7 +243,8 @@ impl Cycle<'_> {
         }
 
         let models = train_class(class, block(class, &drawn)?, None, self.number)?;
-        // A daily budget depends on the number of events that the sample represents.
+        // A budget of false positives per day needs the event rate, so record the number of events
+        // that the sample stands for, and not its size.
         let events = self.recent.estimate_events(class, end);
         Some(Candidate {
             models: ClassModels { rows: events, window: (start, end), ..models },

@@ -71,6 +71,7 @@ pub(crate) fn benign<'a>(
     class: EventClass,
     suspects: &Suspects,
 ) -> (Vec<&'a SampleRow>, usize) {
+    // `false` selects the uniform sample, not that of high-scoring rows.
     let mut rows = recent.rows(class, false);
     let all = rows.len();
     rows.retain(|row| !row.alarm && !suspects.contains(row));
@@ -87,6 +88,7 @@ pub(crate) fn examples(label: &Label, class: EventClass) -> Vec<SampleRow> {
         let mut inputs = example.replay.clone();
         inputs.categories.resize(schema.categories.len(), 0);
         let fits = inputs.numeric.len() == schema.numeric.len();
+        // An example does not record its entity, so 0 stands in.
         fits.then(|| SampleRow::plain(EntityId(0), example.time, inputs))
     });
     rows.collect()
@@ -124,7 +126,9 @@ impl SamplingRecipe {
             *counts.entry(row.entity).or_default() += 1;
         }
 
-        // The first arrivals of exponential clocks form a weighted sample without replacement.
+        // For a weighted sample without replacement, give each row an exponential delay that is
+        // inverse to its weight, and take the earliest. The delays are kept as base-2 logarithms,
+        // so each half-life of age adds 1.
         let mut rng = Rng::fork(seed, "recipe");
         let mut arrivals = Vec::with_capacity(rows.len());
         for (index, row) in rows.iter().enumerate() {

@@ -96,6 +96,7 @@ pub fn respond(cycle: &Cycle<'_>, class: EventClass, request: &Request) -> Optio
     let recipe = SamplingRecipe::from_point(SamplingRecipe::DEFAULT_POINT);
     let drawn = recipe.draw(earlier, MAX_TRAINING_ROWS, cycle.number);
     if drawn.len() < MIN_REGION_ROWS {
+        // If the region has models of the class, the coordinator must learn that it is in use.
         return cycle.old?.classes.contains_key(&class).then_some(Response::TooFewRows);
     }
 
@@ -118,6 +119,7 @@ pub fn respond(cycle: &Cycle<'_>, class: EventClass, request: &Request) -> Optio
         }
         Request::Evaluate(bytes) => {
             let mut evidence = cycle.trial(class, later, &candidate(bytes)?)?;
+            // These name entities, which must not leave the region.
             evidence.added.clear();
             evidence.removed.clear();
             Response::Evaluated(evidence)
@@ -148,7 +150,8 @@ pub fn train(class: EventClass, regions: &[Block], seed: u64) -> Option<Combined
 pub struct FederatedCycle<'a> {
     /// Cycle number, also used as the seed.
     pub number: u64,
-    /// The active bundle. A node's own models cannot take its place, because they contain rows.
+    /// The active bundle, whose models are kept unless beaten. There is no fallback to the node's
+    /// own models, because they contain real rows that would then leave their region.
     pub active: Option<&'a Bundle>,
     pub regions: &'a [Text],
     /// Sends a request to a region. Returns `None` if it is unreachable or has no response.
@@ -246,7 +249,8 @@ impl FederatedCycle<'_> {
         let schema = Arc::new(schemas::for_class(class));
         let mut combined = combine(class, &schema, &densities, self.number)?;
 
-        // A daily budget turns the event rate into a threshold, so no region may inflate the rate.
+        // The event rate sets the threshold of a budget per day. Extrapolate it from the median
+        // region, so that no single region can inflate it.
         let typical =
             median(contributions.iter(), |a, b| a.events_per_sec().total_cmp(&b.events_per_sec()))?;
         combined.models.rows = typical.events.saturating_mul(contributions.len() as u64);
@@ -262,6 +266,7 @@ impl FederatedCycle<'_> {
         regions: &[&Text],
         models: &mut ClassModels,
     ) -> Option<TrialEvidence> {
+        // This bundle only transports the models, so it has no version and no origin.
         let encode = |models: &ClassModels| {
             Bundle::new(0, self.number, "", [(class, models.clone())].into()).ok()?.encode().ok()
         };
@@ -286,6 +291,7 @@ impl FederatedCycle<'_> {
 /// Combines the regions' trials so that models are better only if a majority finds them so, and
 /// worse if any region does.
 fn combine_evidence(trials: &[TrialEvidence]) -> Option<TrialEvidence> {
+    // Side 0 is the old models, and side 1 the new ones.
     let caught =
         |side: usize| median(trials.iter().map(|trial| trial.caught[side]), f32::total_cmp);
     let alarms =

@@ -18,7 +18,7 @@ const STAKES: [f64; 5] = [0.05, 0.1, 0.2, 0.4, 0.8];
 /// Cap on the reported log wealth. More adds no useful evidence and could overflow.
 const MAX_LOG_WEALTH: f64 = 20.0;
 
-/// An e-process that bets on positive differences.
+/// An e-process that bets on positive differences. It holds the log wealth for each stake.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct EProcess([f64; STAKES.len()]);
 
@@ -55,6 +55,7 @@ impl PairedDifferences {
 
     /// Returns the e-value for the mean being above `value`.
     pub fn above(&self, value: f64) -> f64 {
+        // The divisor keeps the shifted difference within −1..=1.
         self.wealth(|difference| (difference - value) / (1.0 + value.abs()))
     }
 

@@ -1,5 +1,7 @@
 //! Monitoring of deployed models: data drift, feature importance and performance on labelled
 //! findings.
+//!
+//! An e-value measures evidence: it starts at 1, and reaches 20 by chance at most 5% of the time.
 
 use crate::dataset::{examples, split_by_time};
 use crate::evaluation::metrics::Confusion;
@@ -66,6 +68,7 @@ fn class_insight(
     budget: &Budget,
     min_e_value: f64,
 ) -> Option<ClassInsight> {
+    // `false` selects the uniform sample, not that of high-scoring rows.
     let rows = recent.rows(class, false);
     let (earlier, later) = split_by_time(&rows);
     // Thin the earlier rows to about as many as the later ones.
@@ -123,6 +126,8 @@ fn features(earlier: &Block, later: &Block, importance: &[f32]) -> Vec<FeatureIn
     for (column, &importance) in importance.iter().enumerate() {
         let distance =
             ks_distance([earlier, later].map(|side| side.encoded.column(column).to_vec()));
+        // The asymptotic two-sample p-value. An entity's rows are correlated, so the sample sizes
+        // count entities.
         let exponent =
             -2.0 * distance.powi(2) * earlier_size * later_size / (earlier_size + later_size);
         let name = earlier.schema.column(column).into();

@@ -6,6 +6,9 @@
 //! labelled detector gets the weight that detects the most held-out attacks at a fixed false
 //! positive rate. That weight is zero if the labels do not generalize, and small if the
 //! unsupervised detectors already detect the attacks. Test data is never used.
+//!
+//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
+//! 2 means one in a hundred.
 
 use crate::evaluation::metrics::RankingMetrics;
 use crate::scoring::model_scores;
@@ -28,8 +31,8 @@ const FOLDS: usize = 3;
 /// Candidate weights for the labelled detector, ascending so that the smallest wins a tie.
 const CANDIDATE_WEIGHTS: [f32; 6] = [0.0, 0.2, 0.4, 0.6, 0.8, 1.0];
 
-/// The unsupervised detectors miss an attack if its decisive tail is below this value, which one
-/// benign row in twenty reaches.
+/// Two unsupervised detectors must agree, so they miss an attack if its second-highest tail is
+/// below this value, which one benign row in twenty reaches.
 const DETECTED_TAIL: f32 = 1.3;
 
 /// Labels may decide alone once the unsupervised detectors miss this fraction of the attacks.
@@ -130,6 +133,7 @@ fn schemes(input: &SupervisedInput<'_>) -> Option<Vec<Vec<usize>>> {
         return has_enough.then(|| vec![folds]);
     }
 
+    // The rows have no entities, so split them by position and, if possible, by label.
     let mut schemes = vec![(0..entities.len()).map(|row| row % FOLDS).collect()];
     let by_name = groups(input.names.iter().map(|name| u64::from(*name)));
     if by_name.len() > 1 {
@@ -204,7 +208,8 @@ fn validate_fold(
     Some(rows.collect())
 }
 
-/// Returns the sum of the AUC and the true positive rate at 1% false positives.
+/// Returns the sum of the AUC and the true positive rate at 1% false positives, if the labelled
+/// detector has the weight `share`. The first `benign` rows are benign, and the rest attacks.
 fn quality(rows: &[Tails], benign: usize, share: f32) -> f64 {
     let scores: Vec<f32> =
         rows.iter().map(|tails| tails.decision_statistic(share).unwrap_or(0.0)).collect();

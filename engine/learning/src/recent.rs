@@ -155,6 +155,7 @@ impl RecentSamples {
             }
         }
 
+        // The new day was itself evicted if it is older than all retained ones.
         let Some(rows) = self.samples.get_mut(&key) else { return };
         if rows.len() >= capacity && rows.last_key_value().is_some_and(|(last, _)| hash >= *last) {
             return;
@@ -204,7 +205,7 @@ impl RecentSamples {
         std::mem::take(&mut self.changed)
     }
 
-    /// Returns the rows of a class in time order.
+    /// Returns the rows of a class in time order, from the `unusual` sample or the uniform one.
     pub fn rows(&self, class: EventClass, unusual: bool) -> Vec<&SampleRow> {
         let days = self.days(class, unusual);
         let mut rows: Vec<&SampleRow> =

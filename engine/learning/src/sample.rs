@@ -18,6 +18,7 @@ pub const FIRST_BUNDLE_ROWS: usize = 2_000;
 /// The next bundle is due when the row count has grown by this factor.
 const NEXT_BUNDLE_FACTOR: u64 = 4;
 
+// The sampled rows of one class. `numeric` and `categories` are row-major matrices.
 #[derive(Clone, Debug, Default)]
 struct Rows {
     schema: Option<Arc<detection::schema::Schema>>,
@@ -28,6 +29,7 @@ struct Rows {
     history: Vec<History>,
     time: Vec<Timestamp>,
     seen: u64,
+    /// Starts as 0, which counts as 1.
     stride: u64,
 }
 
@@ -139,6 +141,7 @@ fn keep_even<T: Copy>(values: &mut Vec<T>, rows: usize, width: usize) {
 /// The schedule for training bundles as the sample grows.
 #[derive(Clone, Debug, Default)]
 pub struct TrainingPlan {
+    /// The rows seen in the largest class at the last training, or 0 before the first.
     trained_at: u64,
 }
 
@@ -158,7 +161,7 @@ impl TrainingPlan {
         due
     }
 
-    /// Returns the minimum number of further rows before a bundle is due.
+    /// Returns the minimum number of further rows before a bundle is due, or `u64::MAX` for never.
     pub fn rows_until_due(&self, sample: &TrainingSample) -> u64 {
         match self.trained_at * NEXT_BUNDLE_FACTOR {
             0 => (FIRST_BUNDLE_ROWS as u64).saturating_sub(sample.max_seen()),

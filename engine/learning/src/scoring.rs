@@ -1,4 +1,7 @@
 //! Scores standalone rows, outside an event batch, with the models of one class.
+//!
+//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
+//! 2 means one in a hundred.
 
 use detection::blend::{BlendDecision, Tails};
 use detection::block::Block;

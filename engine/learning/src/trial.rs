@@ -5,6 +5,8 @@
 //! threshold, which matters because a low threshold would always win, and one derived from these
 //! rows would make the pairs dependent. False positives are counted at the real thresholds. A
 //! single confirmed attack that only the old models detect outweighs all other evidence.
+//!
+//! An e-value measures evidence: it starts at 1, and reaches 20 by chance at most 5% of the time.
 
 use crate::dataset::{Suspects, examples};
 use crate::gate::{E_VALUE_THRESHOLD, PairedDifferences};
@@ -111,16 +113,18 @@ impl Trial<'_> {
             caught: caught.map(|rows| true_fraction(&rows) as f32),
             ..TrialEvidence::default()
         };
+        // Repeated behaviour raises no alerts in production, so it is left out here too.
         let rows: Vec<_> =
             self.unusual.iter().chain(self.benign).copied().filter(|row| !row.repeated).collect();
         let (reduction, is_complete) = self.count_alerts(sides, &rows, &mut evidence)?;
         evidence.lost = self.count_lost_attacks(old, new)?;
 
-        // Unlabelled old alerts are not known to be false, so they form no pairs. New alerts count
-        // against the new models only if those alert more overall.
+        // `reduction` omits old alerts that are not labelled as false, which favours the old
+        // models. So new alerts count against the new models only if those alert more overall.
         let [old_alarms, new_alarms] = evidence.alarms;
         let more_alerts = if new_alarms > old_alarms { reduction.below(0.0) } else { 0.0 };
         let fewer_alerts = if is_complete { reduction.above(0.0) } else { 0.0 };
+        // Either kind of improvement counts, and the mean of two e-values is an e-value.
         evidence.better = detection_gain.above(0.0).midpoint(fewer_alerts) as f32;
         evidence.worse = detection_gain.below(-MARGIN).max(more_alerts) as f32;
         Some(evidence)
@@ -177,6 +181,7 @@ impl Trial<'_> {
             if old != new && names.len() < MAX_EXAMPLES {
                 names.insert(row.name.replace(char::is_control, "?").into());
             }
+            // Near a finding, an alert may be right, so losing it is no improvement.
             if !self.suspects.contains(row) {
                 reduction.add(row.entity, row.time, f64::from(old) - f64::from(new));
             }

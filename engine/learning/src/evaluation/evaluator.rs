@@ -1,4 +1,7 @@
 //! Scores rows with a bundle, using the same scorers and ensemble as a detection shard.
+//!
+//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
+//! 2 means one in a hundred.
 
 use detection::block::Block;
 use detection::bundle::Bundle;
@@ -48,6 +51,7 @@ impl Evaluator {
             .iter_mut()
             .map(|scorers| (scorers.kind(), scorers.score(features).map_err(|_| Absence::Failed)))
             .collect();
+        // No rules run here, so there are no rule matches to pass.
         let verdicts = self.ensemble.decide(features, &scores, Vec::new());
         (scores, verdicts)
     }
@@ -108,6 +112,7 @@ impl Evaluator {
     ) -> Option<f32> {
         let scores = scores_by_detector.get(&DetectorKind::Labelled)?.as_ref().ok()?;
         features.blocks.iter().zip(scores).find_map(|((class, _, indices), scores)| {
+            // `indices` maps a block's rows to `features.rows`, which maps them to events.
             let row = indices.iter().position(|&index| features.rows[index as usize] == event)?;
             let (_, calibrator) = self.bundle.classes.get(class)?.model(DetectorKind::Labelled)?;
             match scores.as_ref()?.get(row)? {
@@ -125,6 +130,7 @@ impl Evaluator {
         block
     }
 
+    /// Wraps a block as a batch. Its rows have no events, so they have no windows and no repeats.
     fn features(&self, class: EventClass, block: Block) -> FeatureBatch {
         let block = self.encode(class, block);
         let indices: Vec<u32> = (0..block.len() as u32).collect();

@@ -1,5 +1,8 @@
 //! Measures the faithfulness of explanations: whether neutralizing the named features lowers the
 //! score, whether the attributions add up, and whether counterfactuals flip the verdict.
+//!
+//! Neutralizing a feature gives it a typical value. A counterfactual is a set of changes that
+//! should make a flagged row benign. A replay holds a row's inputs, so that it can be scored again.
 
 use super::evaluator::Evaluator;
 use detection::block::Block;
@@ -63,6 +66,7 @@ pub fn measure_faithfulness(
     let width = block.schema.width();
     for &row in flagged.iter().step_by(step) {
         let replay = replay(block, row);
+        // This block has only the one row, at index 0.
         let encoded_row = evaluator.encode(class, block.select(&[row]));
         let shares = contributions(models, &encoded_row, 0, &verdicts[row], &[]);
         let named: Vec<usize> = shares
@@ -142,6 +146,7 @@ fn unattributed(models: &ClassModels, row: &Block) -> f64 {
     parts.sum::<f64>() / models.models.len().max(1) as f64
 }
 
+/// Overwrites one input. The numeric columns come first, then the categorical ones.
 fn set(replay: &mut Replay, column: usize, value: FeatureValue) {
     match value {
         FeatureValue::Number(number) => replay.numeric[column] = number,

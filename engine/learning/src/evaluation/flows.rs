@@ -19,6 +19,7 @@ impl Extractor {
         Self { surroundings: CrossShardState::default(), featurizer }
     }
 
+    /// Extracts the features of all events. Without a bundle, the blocks stay unencoded.
     fn extract(&mut self, batch: &Arc<EventBatch>, bundle: Option<&Arc<Bundle>>) -> FeatureBatch {
         let context = self.surroundings.observe(batch);
         let rows = (0..batch.events.len() as u32).collect();

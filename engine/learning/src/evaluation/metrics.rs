@@ -49,6 +49,7 @@ pub struct RankingMetrics {
 struct WeightedRow {
     score: f32,
     is_attack: bool,
+    /// The number of times that a resample drew the row, which may be 0.
     weight: f64,
 }
 
@@ -145,6 +146,7 @@ pub fn bootstrap_interval(
     attack: &[bool],
     seed: u64,
 ) -> Result<(RankingMetrics, RankingMetrics), Error> {
+    // This only validates the input.
     RankingMetrics::from_scores(scores, attack)?;
     let mut order: Vec<usize> = (0..scores.len()).collect();
     order.sort_by(|&a, &b| scores[b].total_cmp(&scores[a]).then(a.cmp(&b)));
@@ -234,6 +236,7 @@ impl Confusion {
 /// Downsamples a curve to about [`CURVE_POINTS`] visibly distinct points, always including the
 /// last.
 pub fn downsample(steps: &[RocPoint]) -> Vec<RocPoint> {
+    // Both rates rise from 0 to 1, so the distances along a curve add up to 2.
     let min_distance = 2.0 / CURVE_POINTS as f64;
     let mut points: Vec<RocPoint> = Vec::new();
     for (i, &point) in steps.iter().enumerate() {

@@ -1,5 +1,8 @@
 //! Evaluation results: metrics, curves and calibration for the ensemble and each detector, and
 //! detections per label. Rendering is left to the caller.
+//!
+//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
+//! 2 means one in a hundred.
 
 use super::baselines::Baseline;
 use super::evaluator::ScoredRow;
@@ -69,6 +72,7 @@ impl Evaluation {
         let verdicts = scored.iter().map(|row| row.flagged);
         let scores = scored.iter().map(|row| row.score).collect();
         let mut scorers = vec![measure("ensemble", scores, verdicts, &attack, seed)];
+        // A table has no event rate, so a budget per day assumes the default one.
         let threshold = budget.threshold_tail(None);
         for kind in DetectorKind::PER_EVENT {
             let Some(scores) = detector_tails(scored, kind) else { continue };
@@ -76,6 +80,7 @@ impl Evaluation {
             scorers.push(measure(kind.name(), scores, verdicts, &attack, seed));
         }
 
+        // With repeats in place of verdicts, this counts them among the benign rows and attacks.
         let repeats = Confusion::from_verdicts(scored.iter().map(|row| row.repeat), &attack);
         Ok(Self {
             budget,

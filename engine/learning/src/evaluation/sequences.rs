@@ -113,8 +113,9 @@ pub fn evaluate(
 
     let all: Vec<usize> = (0..training.len()).collect();
     let model = learn(&all)?;
-    // The final model is trained on slightly more sessions. If many sessions are alike, that small
-    // difference could lift all of them over a threshold that lies among them.
+    // The final model is trained on slightly more sessions, and so scores slightly differently.
+    // That could lift many identical benign sessions over the threshold at once, so calibrate on
+    // the higher of the two scores.
     for (score, final_score) in benign_scores.iter_mut().zip(scores(&model, &holdout)?) {
         *score = score.max(final_score);
     }

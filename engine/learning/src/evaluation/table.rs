@@ -68,7 +68,9 @@ pub struct Sheet {
     names: Vec<String>,
     hints: Vec<ColumnHint>,
     text: String,
+    /// The end of each cell in `text`, row by row.
     ends: Vec<usize>,
+    /// The line of each row in its file.
     lines: Vec<u64>,
 }
 
@@ -216,6 +218,7 @@ impl TableLayout {
             let group = FeatureGroup::Core;
             match role(sheet, column, label, overrides) {
                 Role::Number => {
+                    // With `volume`, the column is also modelled as a density.
                     numeric.push(NumericFeature { name, group, unit: String::new(), volume: true });
                 }
                 Role::Category => categories.push(CategoricalFeature { name, group }),
@@ -294,6 +297,7 @@ fn role(sheet: &Sheet, column: usize, label: &str, overrides: ColumnOverrides<'_
 
     let distinct: BTreeSet<&str> = present().collect();
     let identifier = distinct.len() as f64 > IDENTIFIER_SHARE * sheet.len() as f64;
+    // In one or two rows, even a true category would look like an identifier.
     if identifier && sheet.len() > 2 && !forced {
         Role::Excluded("identifier")
     } else {

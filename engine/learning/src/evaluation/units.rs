@@ -38,6 +38,7 @@ pub struct ScoredUnits {
 /// Thresholds `scores` within `budget`, calibrated on the scores of the benign `holdout` units.
 pub fn decide(holdout: &[f32], scores: Vec<f32>, budget: &Budget) -> Result<ScoredUnits, Error> {
     let calibrator = Calibrator::fit(holdout)?;
+    // The rate of units is unknown, so a budget per day assumes the default one.
     let threshold = calibrator.score_at(budget.threshold_tail(None));
     Ok(ScoredUnits {
         tails: scores.iter().map(|&score| calibrator.tail(score)).collect(),

@@ -4,6 +4,9 @@
 //!
 //! No other detector has per-account history, so this one decides alone at its own calibrated
 //! threshold.
+//!
+//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
+//! 2 means one in a hundred.
 
 use super::units::{self, Error, ScoredUnits};
 use detection::block::{Block, History, Token};

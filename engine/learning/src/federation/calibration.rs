@@ -1,4 +1,7 @@
 //! Calibrates combined models on real rows, whose scores differ from those of synthetic ones.
+//!
+//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
+//! 2 means one in a hundred.
 
 use super::median;
 use crate::training::{CalibrationModels, weight_metrics};
@@ -22,6 +25,8 @@ pub struct Calibration {
 }
 
 impl Calibration {
+    /// Calibrates `models` on a region's held-out rows. Federated models have no detector that is
+    /// trained on labels, so its weight is 0.
     pub fn fit(models: &ClassModels, holdout: &Block, seed: u64) -> Option<Self> {
         let trained = models.models.iter().map(|(kind, model, _)| (*kind, Arc::clone(model)));
         let fitted = CalibrationModels::fit(models.encoder.clone(), trained.collect(), holdout);
@@ -63,6 +68,7 @@ fn median_calibrator(regions: &[&Calibrator]) -> Option<Calibrator> {
     let rows = median(regions.iter().map(|region| region.rows()), Ord::cmp)?;
     let count = rows.saturating_mul(regions.len() as u64).min(MAX_QUANTILES);
     let quantile = |rank: u64| {
+        // The tail of the `rank`-th highest among `count` scores.
         let tail = ((count + 1) as f64 / rank as f64).log10() as f32;
         median(regions.iter().map(|region| region.score_at(tail)), f32::total_cmp)
     };

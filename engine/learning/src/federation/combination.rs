@@ -1,4 +1,7 @@
 //! Combines the regions' densities so that no single region can make a behaviour normal.
+//!
+//! A density is a region's statistical model of its rows. It consists of components, each of which
+//! describes a group of similar rows.
 
 use super::{Density, MIN_REGIONS};
 use crate::recent::UNUSUAL_SCORE;
@@ -53,6 +56,7 @@ pub fn combine(
         return None;
     }
 
+    // An invalid density counts as wholly discarded.
     let mut discarded = vec![1.0; densities.len()];
     let mut blocks = Vec::new();
     for SyntheticRegion { index, rows, origins, .. } in &regions {
@@ -71,9 +75,10 @@ pub fn combine(
 }
 
 /// Returns the rows that are ordinary to at least half of the `others`, which with their own region
-/// is a majority. A component with mostly unusual rows is discarded whole: the remainder is the
-/// part of an attack that is hardest to detect.
+/// is a majority. A component with mostly unusual rows is discarded whole: if it is an attack, its
+/// other rows are the part that is hardest to detect, and must not be learned as normal.
 fn corroborated(rows: &Block, origins: &[usize], others: &[&ClassModels]) -> Vec<usize> {
+    // A score is −log10 of a share of benign rows. This budget flags from `UNUSUAL_SCORE` up.
     let budget = Budget::PerMillion(1e6 * 10f64.powf(-f64::from(UNUSUAL_SCORE)));
     let mut votes = vec![0; rows.len()];
     for models in others {

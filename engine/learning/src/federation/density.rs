@@ -3,6 +3,8 @@
 //!
 //! Histograms, unlike Gaussians, preserve the flags and small counts that most columns hold. Within
 //! a component the columns are independent, so it does not record which values occurred together.
+//!
+//! A token is a row's type of event, as the sequence detector reads it.
 
 use crate::scoring::encoded;
 use detection::block::{Block, HISTORY_CARRY, History, Token};
@@ -168,6 +170,7 @@ impl Density {
     }
 }
 
+/// Returns `None` for `NO_TOKEN` or any other value out of range. A schema without tokens uses 0.
 fn to_token(value: u64, schema: &Schema) -> Option<Token> {
     Token::try_from(value).ok().filter(|token| *token < schema.tokens.max(1))
 }
@@ -192,6 +195,7 @@ fn shared_values(block: &Block) -> Vec<Vec<u64>> {
     let numbers = block.raw.columns().into_iter().map(|column| coarsen(&column.to_vec()));
     let categories = block.categories.columns().into_iter().zip(&block.schema.categories);
     let categories = categories.map(|(values, feature)| match feature.group {
+        // Identities must not leave the region, even as hashes. 0 means missing.
         FeatureGroup::Identity => vec![0; block.len()],
         _ => values.to_vec(),
     });

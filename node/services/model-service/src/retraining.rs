@@ -146,6 +146,7 @@ impl Retraining {
         self.loaded.send_replace(true);
 
         loop {
+            // Save after the interval, or earlier on request.
             let _due = timeout(SAVE_INTERVAL, self.save.notified()).await;
             self.save_samples().await?;
         }

@@ -79,7 +79,7 @@ pub struct RolloutDeps {
     pub documents: Arc<Mutex<ClusterDocuments>>,
     /// The subsystems that own documents other than rules and indicators.
     pub document_owners: Vec<Arc<dyn DocumentOwner>>,
-    /// The default tenant has none.
+    /// Limits the memory of a tenant's rules and lists. The default tenant has no limit.
     pub content_quota: Option<ContentQuota>,
     pub clock: Arc<dyn Clock>,
     pub losses: Losses,
@@ -263,6 +263,7 @@ impl Rollout {
                 result.map(|()| ModelResponse::Accepted).map_err(rpc::Error::Rejected)
             }
             ModelRequest::Register { upload, hash, auto } => {
+                // A caller that is no operator is a node, which may claim to have trained it.
                 let provenance = Provenance::decode(payload, caller.operator().is_none())?;
                 core.register(hash, take_upload(upload, hash)?, provenance, auto, by).await
             }
@@ -286,6 +287,7 @@ impl Rollout {
                     Err(rpc::Error::rejected("only nodes may send rollout reports"))
                 }
             },
+            // `handle` serves downloads itself, so they never get here.
             ModelRequest::Has(_) | ModelRequest::Chunk { .. } => Ok(ModelResponse::NotFound),
         }
     }
@@ -342,7 +344,8 @@ impl rpc::Service for Rollout {
                     }
                     return core.blobs.serve(request).await;
                 }
-                // An upload displaces others, and may become a bundle or a playbook.
+                // An upload can evict others, so it needs write access. Either kind will do, since
+                // it is not yet known whether it is a bundle or a playbook.
                 ModelRequest::Upload { .. } => {
                     can_write(Resource::Playbooks)
                         .or_else(|_| can_write(Resource::Bundles))

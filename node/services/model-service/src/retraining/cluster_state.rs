@@ -14,7 +14,8 @@ use utoipa::ToSchema;
 const MAX_CYCLES: u64 = 8;
 
 pub const MODE: Flag<LearningMode> = Flag::from_static("learning.mode");
-/// Not part of the schedule, because an older client would drop it when it changes that.
+/// Whether training rows stay in their regions. This is a flag of its own, because an older client
+/// would drop an unknown field when it rewrites the schedule.
 pub const FEDERATED: Flag<bool> = Flag::from_static("learning.federated");
 pub const SCHEDULE: Flag<Schedule> = Flag::from_static("learning.schedule");
 /// The flag that holds the number of a requested cycle, which makes the request idempotent.
@@ -103,6 +104,8 @@ impl LearningState {
     }
 }
 
+/// Returns whether a training cycle produced the bundle. The control log has the origin only in the
+/// JSON evidence of the registration, as in `"origin":"learning cycle 7"`.
 pub fn is_from_cycle(bundle: &BundleRecord) -> bool {
     let origin = format!("\"origin\":\"{ORIGIN} ");
     bundle

@@ -156,6 +156,7 @@ impl RegionClient {
 
         let request = RegionRequest { cycle: self.cycle, class, request: request.clone() };
         let transport = &self.retraining.deps.transport;
+        // The training thread is outside the runtime, whose timers and sockets the call needs.
         let _entered = self.runtime.enter();
         let call = rpc::call::<RegionalTrainer>(transport, address, &request, REGION_TIMEOUT);
         let RegionResponse { response, missing } =

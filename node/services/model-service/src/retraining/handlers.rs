@@ -51,6 +51,8 @@ impl Retraining {
                 to_vec(&lock(&self.new_devices).devices(self.deps.clock.now(), is_new))?
             }
             LearningRequest::Shelves => {
+                // This lists the samples for a cycle that is starting. Save them, so that they
+                // survive a restart.
                 self.authorize_samples(caller)?;
                 self.save.notify_one();
                 to_vec(&self.samples().await.keys())?
@@ -78,6 +80,8 @@ impl Retraining {
         Err("training is federated, so samples stay in their region".into())
     }
 
+    /// Asks the trainer, which is the owner of shard 0. Returns `None` if that is this node, or if
+    /// the call fails.
     async fn forward_to_trainer(&self, request: &LearningRequest) -> Option<Vec<u8>> {
         let owner = self.deps.cluster.owner(0).filter(|owner| owner.node != self.deps.me.id)?;
         let request = LearningRequest::Local(Box::new(request.clone()));
@@ -119,7 +123,8 @@ impl Retraining {
 
         let mut combined = own?;
         for other in others.into_iter().flatten() {
-            // A canary region's bundle is not the active one.
+            // With a cluster bundle, skip nodes that use another, as in a canary region. Without
+            // one, every node has its own models, and all count.
             if !self.deps.host.is_assigned() || other.bundle == combined.bundle {
                 combined.merge(other);
             }
@@ -128,6 +133,7 @@ impl Retraining {
     }
 
     async fn node_insights(&self, max_age: Duration) -> Result<ModelInsights, Error> {
+        // The models as they were trained, without the adjustments from labels.
         let Some(models) = self.deps.host.base() else { return Ok(ModelInsights::default()) };
         let bundle = Some(format!("{:016x}", models.id()));
 

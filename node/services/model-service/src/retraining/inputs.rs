@@ -45,6 +45,7 @@ impl Retraining {
         peers: &[Peer],
         class: Option<EventClass>,
     ) -> Result<(CycleInputs, usize), Error> {
+        // Have the samples saved, so that the cycle can be repeated after a restart.
         self.save.notify_one();
         let mut recent = self.samples().await;
         let mut missing = 0;
@@ -62,6 +63,7 @@ impl Retraining {
         self.deps.findings.for_each(|record| suspects.add(to_training_finding(record))).await;
         let store = Arc::clone(&self.deps.store);
         let labels = spawn_blocking(move || store.view()?.labels()).await??;
+        // Without a cluster bundle, the new models must beat this node's own.
         let old = self.active_bundle(state).await?.or_else(|| self.deps.host.local());
 
         let budget = self.deps.budget;
@@ -88,6 +90,7 @@ impl Retraining {
             rpc::call::<Self>(transport, address, &request, REQUEST_TIMEOUT).await
         };
 
+        // `Shelves` lists the peer's samples, each of which covers one class and day.
         let keys = call(LearningRequest::Shelves).await?;
         let keys: Vec<SampleKey> = serde_json::from_slice(&keys)?;
         for key in keys.into_iter().filter(|key| class.is_none_or(|wanted| wanted == key.class)) {

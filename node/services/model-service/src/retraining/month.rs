@@ -86,6 +86,7 @@ struct Simulation {
 pub fn run(config: MonthConfig, mut on_day: impl FnMut(DayReport)) -> Result<(), Error> {
     let mut simulation = Simulation::new(config);
     let mut records = connections(config.seed)?.peekable();
+    // The traffic is written as a Zeek log without label columns, and parsed like real input.
     let mut writer = ZeekTsv::new(ZeekLog::Conn, false);
     let mut text = Vec::new();
     let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
@@ -122,6 +123,7 @@ pub fn run(config: MonthConfig, mut on_day: impl FnMut(DayReport)) -> Result<(),
 
 impl Simulation {
     fn new(config: MonthConfig) -> Self {
+        // Only the built-in rules.
         let (rules, _) = RuleSet::load(true, &[]);
         let rules = Arc::new(rules);
         Self {
@@ -157,6 +159,7 @@ impl Simulation {
             let features = Arc::clone(&features);
             ShardVerdict { features, position, verdict, correlation }
         });
+        // There is one shard, so the batch arrives in one part.
         self.aggregator.push(&batch, 1, scored.collect());
 
         let Some(settled) = self.aggregator.finalize_next() else { return };
@@ -169,7 +172,7 @@ impl Simulation {
         }
     }
 
-    /// Compares the day's findings with the ground truth.
+    /// Compares the day's findings with the ground truth, and labels them at the time `given`.
     fn review(&mut self, today: &mut DayReport, given: Timestamp) {
         for (finding, ObservedFinding { is_attack, examples }) in std::mem::take(&mut self.findings)
         {

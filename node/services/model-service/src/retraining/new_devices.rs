@@ -1,5 +1,5 @@
 //! Tracks devices absent from the training data, in a rolling window of one to two days.
-//! The window rolls because a node has no final report.
+//! A node runs indefinitely, so it cannot collect them for one report at the end.
 
 use detection::tally::{NewDevice, NewDeviceDigest};
 use domain::EntityId;
@@ -30,6 +30,7 @@ impl NewDeviceTracker {
 
     fn advance(&mut self, now: Duration) {
         let day = now.as_secs() / 86_400;
+        // Two rotations empty both digests, however many days have passed.
         for _ in 0..day.saturating_sub(self.day).min(2) {
             self.yesterday = std::mem::take(&mut self.today);
         }

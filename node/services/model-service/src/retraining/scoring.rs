@@ -27,6 +27,7 @@ pub fn score(
     let mut engine = Engine::new(FeatureLimits::per_shard(1), no_rules.into(), budget);
     let mut cross_shard = CrossShardState::default();
     let mut scores = Vec::new();
+    // `true` also flushes the last, partial batch.
     while let Some(batch) = decoder.next_batch(true).map(Arc::new) {
         if scores.len() + batch.events.len() > MAX_EVENTS {
             return Err(format!("the request exceeds the limit of {MAX_EVENTS} events"));
@@ -36,6 +37,7 @@ pub fn score(
         let context = cross_shard.observe(&batch);
         let (_, verdicts, _) = engine.process(&batch, rows, &context, Some(Arc::clone(bundle)));
         for (event, verdict) in batch.events.iter().zip(verdicts) {
+            // A tail is a detector's calibrated score. `None` leaves out the labelled detector.
             let votes = tails(&verdict.votes, None).voters.into_iter();
             scores.push(EventScore {
                 line: event.position.line,

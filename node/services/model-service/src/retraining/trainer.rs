@@ -1,4 +1,7 @@
 //! The trainer actor, which runs one training cycle at a time while this node is the trainer.
+//!
+//! Each tick starts a review, which checks whether a cycle is due. The next tick is scheduled only
+//! after the review and its cycle have ended.
 
 use super::Retraining;
 use super::cluster_state::LearningState;
@@ -78,6 +81,7 @@ impl Trainer {
         cx: &mut Context<TrainerMessage>,
     ) {
         let retraining = Arc::clone(&self.retraining);
+        // The gate lets the training thread pause while this actor is suspended.
         let gate = cx.gate().clone();
         let cycle = state.next_cycle() as i64;
         let span = info_span!(target: trace::TARGET, "training cycle", cycle);

@@ -62,7 +62,7 @@ impl Retraining {
         self.due_cause(state).await
     }
 
-    /// Returns the retraining state if this node is the trainer.
+    /// Returns the retraining state if this node is the trainer, which is the owner of shard 0.
     pub(super) fn trainer_state(&self) -> Option<LearningState> {
         self.deps.cluster.owner(0).filter(|owner| owner.node == self.deps.me.id)?;
         self.deps.view.read(LearningState::from_log)
@@ -74,6 +74,7 @@ impl Retraining {
 
     async fn due_cause(&self, state: &LearningState) -> Result<Option<CycleTrigger>, Error> {
         let Some(last) = state.cycles.first() else {
+            // The first cycle is due after an hour of uptime.
             return Ok((self.deps.clock.now() > HOUR).then_some(CycleTrigger::Schedule));
         };
         let hours = self.deps.clock.wall().since(last.began) / HOUR.as_secs_f64();
@@ -112,13 +113,15 @@ impl Retraining {
             Ok((result, missing)) => (Ok(result), missing),
             Err(error) => (Err(error), 0),
         };
+        // Discard the result if the cycle was superseded, or another node has become the trainer.
         let Some(current) = self.state_if_current(state).filter(|_| self.has_lease()) else {
             return Ok(());
         };
 
         let (tried, registered) = match outcome {
             Ok(Ok((tried, Some(bundle)))) => {
-                // The first bundle replaces each node's own models, so it must cover every class.
+                // The first bundle replaces each node's own models. It is therefore rolled out
+                // automatically only if it covers every class and, if federated, every node.
                 let is_complete =
                     tried.iter().all(|outcome| bundle.classes.contains_key(&outcome.class))
                         && !(current.federated && missing > 0);
@@ -195,6 +198,7 @@ impl Retraining {
             let mut working_since = clock.now();
             let mut checkpoint = |step: &str| {
                 let is_wanted = || !tx.is_closed() && retraining.state_if_current(&state).is_some();
+                // Pause in proportion to the last step, to stay within the configured CPU share.
                 let until = clock.now() + (clock.now() - working_since).mul_f64(pause_ratio);
                 while is_wanted() && clock.now() < until {
                     platform::task::sleep(until.saturating_sub(clock.now()).min(PAUSE_INTERVAL));

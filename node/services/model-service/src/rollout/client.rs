@@ -14,6 +14,7 @@ use std::time::Duration;
 /// The request timeout. It must cover testing and committing a bundle.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 
+/// Sends a request, followed by the payload `raw`, which may be empty.
 pub fn call<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -56,7 +57,7 @@ pub fn upload<'a>(
     })
 }
 
-/// Uploads and registers a bundle, and returns its version.
+/// Uploads and registers a bundle, and returns its version. With `auto`, it is also rolled out.
 pub fn register<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -114,7 +115,7 @@ pub fn download<'a>(
     })
 }
 
-/// Uploads a document for distribution to all nodes.
+/// Uploads a document for distribution to all nodes, replacing the `expected` version.
 pub fn put_document<'a>(
     transport: &'a Transport,
     address: &'a str,

@@ -88,6 +88,7 @@ impl ClusterDocuments {
         }
     }
 
+    /// Returns whether a version must be fetched. One that failed to load is not fetched again.
     fn is_missing(&self, name: &str, hash: Hash) -> bool {
         let refused = self.problems.get(name).is_some_and(|problem| problem.hash == hash);
         !refused && !self.files.has(name, &hex(&hash))
@@ -101,10 +102,12 @@ impl ClusterDocuments {
         here.map(Hash::from).chain(refused).filter(is_orphaned).collect()
     }
 
+    /// Stores a fetched document. The rules are reloaded later, once for all new documents.
     fn apply(&mut self, name: &str, hash: Hash, compressed: &[u8]) {
         self.problems.remove(name);
         let previous = self.files.get(name);
         match self.files.put(name, &hex(&hash), compressed) {
+            // Documents with secrets configure channels and responses, so the rules need no reload.
             Ok(()) if is_private(name) => {}
             Ok(()) => self.added.push(AddedDocument {
                 name: name.to_owned(),
@@ -175,6 +178,7 @@ impl ClusterDocuments {
     /// Checks the rules with a document in place, and then restores its previous version.
     fn validate(&mut self, name: &str, compressed: &[u8]) -> Result<(), String> {
         let previous = self.files.get(name);
+        // "tested" stands in for the hash, so this copy is never taken for a committed version.
         let put = self.files.put(name, "tested", compressed).map_err(|error| error.to_string());
         let read = put.and_then(|()| self.rules.check());
         let reverted = self.revert(name, previous.as_ref()).map_err(|error| error.to_string());
@@ -189,7 +193,8 @@ impl RolloutCore {
         committed: BTreeMap<String, Hash>,
         peers: &[BlobPeer],
     ) -> Result<bool, Error> {
-        // Delete a removed channel's secrets, the blob first, so that a crash leaves no orphan.
+        // Delete the blobs with a removed channel's secrets before its file. They are found through
+        // that file, so a crash in the other order would leave them behind.
         let orphaned = self.documents().await.orphaned_secrets(&committed);
         for hash in orphaned {
             self.blobs.remove(hash).await?;
@@ -253,7 +258,8 @@ impl RolloutCore {
         let Some(quota) = self.deps.content_quota else { return Ok(None) };
         let guard = self.quota_lock.lock().await;
 
-        // A document that cannot be fetched must not prevent its own replacement.
+        // Wait for committed documents to be stored, so that they count. The wait is limited, or
+        // one that cannot be fetched would prevent its own replacement.
         let _timed_out = tokio::time::timeout(PENDING_TIMEOUT, async {
             while self.has_pending_documents().await {
                 tokio::time::sleep(LOCK_RETRY_INTERVAL).await;
@@ -297,6 +303,7 @@ impl RolloutCore {
             platform::task::spawn_blocking(unpack).await.map_err(rpc::Error::rejected)?;
         let text = text.map_err(|error| rpc::Error::Rejected(format!("{name}: {error}")))?;
 
+        // Holds the quota lock until the document is committed.
         let mut _quota_guard = None;
         let checked = match self.deps.document_owners.iter().find(|owner| owner.owns(&name)) {
             Some(owner) => Arc::clone(owner).prepare(&name, &text).await,
@@ -319,7 +326,8 @@ impl RolloutCore {
         match self.deps.view.propose(put).await.map_err(rpc::Error::outcome_unknown)? {
             CommandReply::Version(version) => Ok(ModelResponse::Version(version)),
             CommandReply::Rejected(refusal) => {
-                // A duplicate request may have committed it, so cleanup checks the log first.
+                // Queue the secrets for deletion. A duplicate request may have committed them, so
+                // the cleanup checks the log first.
                 let mut documents = self.documents().await;
                 if is_secret {
                     documents.refused.push(hash);

@@ -35,7 +35,8 @@ pub fn describe_evidence(stored: &str) -> String {
     };
 
     let field = |label: &str, value: Value| match value {
-        // A bundle's origin is part of its hash, so it keeps its released wording.
+        // Released bundles have this phrase in their origin, which their hash covers. It can
+        // therefore only be reworded for display.
         Value::String(text) => format!("{label}: {}", text.replace("what was watched", "events")),
         Value::Bool(true) => label.to_owned(),
         other => format!("{label}: {other}"),

@@ -74,9 +74,10 @@ fn peers(log: &ControlLog, me: u64) -> Vec<BlobPeer> {
 }
 
 impl RolloutCore {
+    /// Fetches what is missing after each change of the control log, until shutdown.
     pub(super) async fn fetch(&self) -> Result<Infallible, Error> {
         let mut changes = self.deps.view.changes().ok_or(Error::Shutdown)?;
-        // Remember stored playbooks, since there are many.
+        // There are many playbooks, so remember the stored ones instead of reading them again.
         let mut stored_playbooks: BTreeSet<Hash> = BTreeSet::new();
         loop {
             let change = *changes.borrow_and_update();
@@ -116,7 +117,7 @@ impl RolloutCore {
             missing |= self.sync_documents(referenced.documents, &referenced.peers).await?;
             *lock(&self.fetched_change) = (!missing).then_some(change);
 
-            // A change of the trusted signers wakes nobody.
+            // Poll while a bundle is untrusted, because `changes` does not report new signers.
             if missing || has_untrusted {
                 sleep(RETRY_DELAY).await;
             } else if changes.changed().await.is_err() {
@@ -149,7 +150,8 @@ impl RolloutCore {
         })
     }
 
-    /// Decodes and self-tests a bundle, and stores it where `explain` can find it.
+    /// Decodes and self-tests a bundle, and stores it where `watchfire explain` can find it. The
+    /// inner error means an invalid bundle, and the outer one a failure of this node.
     pub(super) async fn test_and_store(
         &self,
         bytes: Arc<Vec<u8>>,
@@ -164,6 +166,7 @@ impl RolloutCore {
                 Ok(bundle) => bundle,
                 Err(error) => return Ok(Err(error.to_string())),
             };
+            // The baselines of hosts and accounts are decoded separately, so test them too.
             if let Err(error) = entities::Snapshot::from_bundle(&bundle) {
                 return Ok(Err(error.to_string()));
             }
@@ -194,6 +197,7 @@ impl RolloutCore {
         Ok(put.unwrap_or(Ok(()))?)
     }
 
+    /// Stores a blob. A store error is returned, but a panic or cancellation of the task is not.
     pub(super) async fn put_blob(&self, bytes: Vec<u8>) -> Result<(), Error> {
         let store = Arc::clone(&self.deps.store);
         let put = platform::task::spawn_blocking(move || store.put_blob(&bytes).map(drop)).await;

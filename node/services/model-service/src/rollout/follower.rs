@@ -1,5 +1,8 @@
 //! Applies the rollout state in the control log: switches to the active bundle from the next batch
 //! on, runs bundles in shadow mode, and reports readiness and measurements.
+//!
+//! A trial compares a bundle with the one that it replaces, on a sample of live events. It runs in
+//! the shadow stage, while one region uses the bundle as a canary, and after activation.
 
 use super::limits::{
     EVIDENCE_MILESTONES, MAX_TRIALS, REPORT_INTERVAL, REPORT_TIMEOUT, RETRY_DELAY,
@@ -21,12 +24,14 @@ use tokio::time::sleep;
 /// The bundles that the control log assigns to this node.
 #[derive(Debug, Default)]
 struct DesiredState {
+    /// The version for this node's region, which differs from `active` in a canary region.
     used: Option<u64>,
     /// The bundles that may be used. This excludes rolled-back ones.
     usable: BTreeSet<u64>,
     /// The bundles on trial, most important first.
     trials: Vec<TrialKey>,
     active: Option<u64>,
+    /// The version that was active before `active`.
     former: Option<u64>,
 }
 
@@ -186,7 +191,8 @@ impl RolloutCore {
             let report = report.unwrap_or(TrialReport { version, ..TrialReport::default() });
             let level = EVIDENCE_MILESTONES.iter().filter(|at| report.pairs.rows >= **at).count();
 
-            // A restarted node may have reported readiness already.
+            // After a restart, the log may already list this node as ready. That equals level 1,
+            // since the first milestone is 0 rows.
             let before = announced.get(&version).copied().unwrap_or(usize::from(is_ready));
             if level > before {
                 let pairs = report.pairs.to_json_fields();
@@ -198,6 +204,7 @@ impl RolloutCore {
         Ok(pending)
     }
 
+    /// Sends the trials' measurements to the leader periodically.
     pub(super) async fn report(&self) -> Result<Infallible, Error> {
         loop {
             sleep(REPORT_INTERVAL).await;

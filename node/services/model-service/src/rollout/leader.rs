@@ -59,6 +59,7 @@ impl RolloutActor {
         self.reports.retain(|_, latest| now.saturating_sub(latest.received_at) < MAX_REPORT_AGE);
         let reports: TrialReports =
             self.reports.iter().map(|(node, latest)| (*node, latest.reports.clone())).collect();
+        // The accepted false positive rate per event. A budget per day assumes the default load.
         let budget = core.deps.budget.probability(None);
         let controller =
             self.controller.get_or_insert_with(|| RolloutController::new(RolloutConfig { budget }));

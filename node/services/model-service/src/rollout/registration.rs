@@ -13,7 +13,8 @@ use serde_json::json;
 use std::sync::Arc;
 
 impl RolloutCore {
-    /// Registers a bundle on behalf of the operator `by`, and returns its version.
+    /// Registers a bundle on behalf of the operator `by`, and returns its version. With `auto`, it
+    /// then advances through the stages of a rollout by itself.
     pub(super) async fn register(
         &self,
         hash: Hash,
@@ -68,6 +69,7 @@ impl RolloutCore {
         Ok(())
     }
 
+    /// Publishes a playbook as its next version. Repeating the newest content keeps its version.
     pub(super) async fn publish(
         &self,
         hash: Hash,

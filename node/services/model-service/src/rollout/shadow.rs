@@ -48,8 +48,11 @@ impl Trial {
 #[derive(Debug)]
 struct TrialStats {
     trial: Trial,
+    /// The comparison of both bundles on the sampled rows.
     pairs: PairedCounts,
+    /// The live verdicts that the trial bundle produced.
     with: LiveCounts,
+    /// The live verdicts that any other bundle produced.
     without: LiveCounts,
 }
 
@@ -112,6 +115,7 @@ impl Shadowing {
         lock(&self.trials).iter().map(report).collect()
     }
 
+    /// Scores the queued samples. It pauses in proportion to that work, to bound its CPU share.
     pub fn run(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let mut receiver = self.receiver.lock().await;
@@ -184,6 +188,7 @@ fn compare(
     let old = scorers.baseline.score(features, verdicts, trial.baseline.as_ref());
 
     let micros = |elapsed: Duration| u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX);
+    // `micros` and `lacking` describe the trial bundle, and `took` and `lacked` its baseline.
     let mut pairs = PairedCounts {
         rows: new.len() as u64,
         micros: micros(between.saturating_sub(start)),
@@ -211,7 +216,7 @@ impl VerdictObserver for Shadowing {
             return;
         }
 
-        // Ignore applied labels when identifying the bundle.
+        // Applying analysts' labels gives a bundle a new ID, so map it back to the original.
         let id = features.bundle.as_ref().map(|bundle| self.host.base_id(bundle.id()));
         let live = LiveCounts {
             rows: verdicts.len() as u64,
@@ -226,6 +231,7 @@ impl VerdictObserver for Shadowing {
         }
         drop(trials);
 
+        // Sample the batch only if the queue has room, so that detection never waits.
         if let Ok(permit) = self.samples.try_reserve() {
             permit.send(Sample { features: Arc::clone(features), verdicts: verdicts.to_vec() });
         }

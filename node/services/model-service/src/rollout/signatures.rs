@@ -55,11 +55,13 @@ pub struct Signer {
     pub name: String,
 }
 
+/// Returns the name of the flag that trusts `key`. It has only a prefix; the value has the key.
 pub fn signer_flag(key: PublicKey) -> String {
     format!("{SIGNER_PREFIX}{:.32}", key.to_string())
 }
 
 impl Signer {
+    /// Parses a flag whose value is `KEY node NAME` or `KEY publisher NAME`.
     pub fn from_flag(name: &str, value: &str) -> Option<Self> {
         if !name.starts_with(SIGNER_PREFIX) {
             return None;
@@ -158,6 +160,7 @@ impl RolloutCore {
         hash: Hash,
         provenance: Provenance,
     ) -> Result<(), rpc::Error> {
+        // Bundles stay unsigned until all members run a release that supports signatures.
         if !self.deps.view.supports(Feature::Vault) {
             return Ok(());
         }
