@@ -127,7 +127,7 @@ impl FailureAgreement {
         &self.voters
     }
 
-    /// Replaces the voter's previous report. An invalid or stale one is only counted.
+    /// Replaces the voter's previous report. An invalid or stale one is rejected and counted.
     pub fn record(&mut self, now: Duration, report: FailureReport) -> Result<(), Error> {
         if let Some(error) = self.rejection(&report) {
             self.rejected += 1;

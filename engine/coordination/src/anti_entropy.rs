@@ -58,6 +58,7 @@ pub struct SyncOutcome {
     pub lacks: bool,
 }
 
+/// Returns the first message of an exchange.
 pub fn initiate(state: &FindingReplica) -> SyncMessage {
     SyncMessage::Partitions(state.digests().partitions().to_vec())
 }
@@ -112,6 +113,7 @@ fn differing_positions(mine: &[u64], theirs: &[u64]) -> impl Iterator<Item = u8>
 /// Returns the bucket digests of the partitions that differ.
 fn diff_partitions(state: &FindingReplica, theirs: &[u64]) -> SyncOutcome {
     let digests = state.digests();
+    // A mutant is a deliberate bug for testing the simulations. This one skips a partition.
     let differing: Vec<(u8, Vec<u64>)> = differing_positions(digests.partitions(), theirs)
         .filter(|partition| *partition != 7 || !is_live(Mutant::PartitionNotCompared))
         .map(|partition| (partition, digests.buckets(partition).to_vec()))
@@ -134,9 +136,12 @@ fn diff_buckets(state: &FindingReplica, theirs: &[(u8, Vec<u64>)], turn: usize) 
             let bucket_id = BucketId { partition: *partition, bucket };
             let hashes = state.bucket(bucket_id).map(|(_, hash)| hash);
             let local: Vec<u64> = hashes.take(MAX_HASHES).collect();
+
+            // The first bucket is always sent, so that every exchange makes progress.
             if compared > 0 && compared + local.len() > MAX_HASHES {
                 return SyncOutcome::new(Some(SyncMessage::Hashes(differing)), true);
             }
+            // An empty bucket counts as one hash, because its id takes space in the message too.
             compared += local.len().max(1);
             differing.push((bucket_id, local));
         }
@@ -163,7 +168,8 @@ fn diff_records(state: &FindingReplica, theirs: Vec<(BucketId, Vec<u64>)>) -> Sy
 
     let truncated = wanted.len() > MAX_WANTED;
     let lacks = !wanted.is_empty() && state.is_full();
-    // A full replica requests nothing. The peer sends updates to known findings unprompted.
+    // A full replica requests nothing. It still gets updates to the findings that it holds, because
+    // a peer that compares hashes sends its differing records unasked.
     wanted.truncate(if state.is_full() { 0 } else { MAX_WANTED });
 
     let mut outcome = send_records(state, to_send, wanted);

@@ -29,7 +29,8 @@ use std::time::Duration;
 /// Maximum moves per round. Each loads a checkpoint, and rounds do not overlap.
 pub const MAX_MOVES: usize = 8;
 
-/// Half the best possible gain of a move with the maximum number of equal workloads.
+/// Minimum score gain per move. With the maximum number of equal workloads, moving one gains at
+/// most about 0.001, and this is half of that.
 pub const MIN_MOVE_GAIN: f64 = 0.000_5;
 
 /// Minimum score gain per round, or none of its moves is made. Smaller gains are within the
@@ -157,6 +158,7 @@ pub fn score(
     ScoreSums::new(&Placement::new(log, conditions), latency).score()
 }
 
+/// Returns the move of a `movable` workload with the highest gain, if any gains enough.
 fn best_move(
     placement: &Placement<'_>,
     sums: &ScoreSums,
@@ -172,6 +174,8 @@ fn best_move(
 
         for region in candidate_regions(placement, *number, workload, from, latency) {
             for to in placement.candidates(Some(region)).filter(|to| *to != from) {
+                // The target needs the same headroom as for failback, which also moves a workload
+                // that has a healthy owner.
                 let demand = placement.conditions.demand(*number);
                 if placement.fill_with(to, demand) > MAX_FAILBACK_FILL {
                     continue;
@@ -180,6 +184,7 @@ fn best_move(
                 let expected_epoch = workload.epoch;
                 let candidate = Move { workload: *number, from, to, expected_epoch, gain: 0.0 };
                 let gain = sums.gain(placement, latency, &candidate);
+                // `next_up` requires a strictly higher gain, so the first of equal moves wins.
                 let required_gain = best.as_ref().map_or(MIN_MOVE_GAIN, |best| best.gain.next_up());
                 if gain >= required_gain {
                     best = Some(Move { gain, ..candidate });

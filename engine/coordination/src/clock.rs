@@ -63,7 +63,8 @@ pub struct StampTooFarAhead {
     pub seconds: f64,
 }
 
-/// Returns the wall time of a stamp lifted above `floor`: one microsecond later.
+/// Returns the wall time of a *lifted* stamp. Garbage collection removes findings that were closed
+/// at or before `floor`, and keeps one by lifting its stamp to one microsecond later.
 pub(crate) const fn lifted(floor: Timestamp) -> Timestamp {
     Timestamp::from_micros(floor.micros().saturating_add(1))
 }
@@ -101,6 +102,7 @@ impl HybridClock {
         let lifted = lifted(floor);
         if self.wall <= lifted {
             self.wall = lifted;
+            // Lifted stamps have this counter. The next tick then moves to a later wall time.
             self.counter = u32::MAX;
         }
     }

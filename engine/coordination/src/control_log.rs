@@ -66,6 +66,7 @@ use std::collections::BTreeSet;
 /// The replicated state as of one log index.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ControlLog {
+    /// The index of the last applied log entry.
     applied: u64,
     /// The most recently issued epoch.
     epoch: u64,
@@ -81,7 +82,8 @@ pub struct ControlLog {
     access: AccessControl,
     audit: AuditLog,
     documents: Documents,
-    /// Appended to the snapshot only when needed; see `encode_snapshot`.
+    /// The regions to which users and tokens are restricted. It is appended to the snapshot only if
+    /// it is not empty, so that older releases can read the others; see `encode_own`.
     #[serde(skip)]
     reach: RegionScopes,
     /// Appended to the snapshot like `reach`.
@@ -217,6 +219,8 @@ impl ControlLog {
             return level;
         }
 
+        // `LEGACY` is the last level that is not recorded. `BASE`, the first, has none of this
+        // state.
         let is_legacy = self.needs_format_4() || self.exceptions != Exceptions::default();
         if is_legacy { FeatureLevel::LEGACY } else { FeatureLevel::BASE }
     }
@@ -238,6 +242,8 @@ impl ControlLog {
         self.clients.len()
     }
 
+    /// Executes a command. Each `on_*` method gets only the commands that are listed for it here,
+    /// so its wildcard arm is never reached.
     fn execute(&mut self, index: u64, command: &Command) -> ApplyResult {
         match command {
             Command::AddRegion { .. }
@@ -307,8 +313,10 @@ impl ControlLog {
         }
     }
 
-    /// Returns the time by which a run must have expired to make room for a new one. That has no
-    /// effects yet, so `lasts` is its proposer's time. Older nodes delete any ended run.
+    /// Returns the time by which a stored run must have expired to be evicted for a new run. The
+    /// log has no clock, but a new run has no effects yet, so its `lasts` is its proposer's current
+    /// time. Older nodes evict any ended run, and while one is a member, all nodes must do the
+    /// same.
     fn eviction_time(&self, lasts: Timestamp) -> Timestamp {
         if self.supports(Feature::LastingRuns) { lasts } else { Timestamp::from_micros(i64::MAX) }
     }
@@ -426,6 +434,7 @@ impl ControlLog {
             Command::AddToken { id, pass } => access.add_token(*id, pass),
             Command::RevokeToken(id) => access.revoke(*id),
             Command::RedeemSignInLink { link, session, now, until } => {
+                // Read the link first, because redeeming it removes it.
                 let regions = scopes.for_token(link);
                 let name = access.tokens().get(link).map(|pass| pass.name.clone());
                 let new_user = name.filter(|name| !access.users().contains_key(name));

@@ -57,7 +57,8 @@ pub fn plan(
     };
 
     // Moves free up capacity for other moves. Each round after the first puts at least one workload
-    // in its final place, which bounds the number of rounds.
+    // in its final place, which bounds the number of rounds. A workload moves at most twice: to a
+    // healthy node, and then home.
     for _ in 0..=2 * log.workloads().all().len() {
         let placed_orphans = planner.place_orphans();
         let failed_back = planner.fail_back();
@@ -91,6 +92,7 @@ struct Assignment {
     /// A new failover region, if the owner is in neither of the workload's regions.
     failover: Option<Text>,
     reason: MoveReason,
+    /// The new owner's utilization in percent, including this workload.
     fill: u64,
 }
 
@@ -198,6 +200,7 @@ impl Planner<'_> {
             let Some(Candidate { node, fill }) = found else { continue };
 
             self.placement.apply_move(number, Some(owner), node);
+            // A workload that this plan has already moved gets one step, with the first reason.
             let earlier = self.assignments.remove(&number);
             let reason = earlier.map_or(MoveReason::Failback, |assignment| assignment.reason);
             let assignment = Assignment { owner: node, failover: None, reason, fill };
@@ -212,6 +215,7 @@ impl Planner<'_> {
         let mut steps = Vec::new();
         for (number, Assignment { owner, failover, reason, fill }) in assignments {
             let Some(workload) = placement.log.workloads().all().get(&number) else { continue };
+            // An owner that has left the cluster has no region, which is recorded as empty.
             let with_region = |id: u64| (id, placement.region(id).cloned().unwrap_or_default());
             let lag = |region| placement.conditions.checkpoint_lag(number, region);
             steps.push(FailoverStep {

@@ -2,6 +2,9 @@
 //! detector", SRDS 2004). It adds three things for production use: tolerance of lost heartbeats,
 //! flap damping, and compensation for pauses of the observer itself.
 //!
+//! *Phi* is the suspicion level: `-log10` of the probability that a live peer stays silent for this
+//! long. *Flap damping* makes a peer that fails repeatedly send more heartbeats to recover.
+//!
 //! One observer's suspicion never evicts a node; that takes a quorum.
 
 mod limits;

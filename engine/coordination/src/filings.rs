@@ -1,4 +1,6 @@
 //! A node's replica of the findings' filings, with the digests by which replicas are compared.
+//!
+//! A *filing* holds the names by which a finding is grouped and searched. It is a CRDT.
 
 use crate::findings::limits::MAX_RECORDS;
 use domain::entity::hash_bytes;
@@ -7,8 +9,8 @@ use erasure::Erasures;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The ranges of finding IDs that have a digest. A repair resends a range, which holds a few
-/// hundred filings in a large cluster.
+/// The number of buckets: ranges of finding IDs that each have a digest. A repair resends a bucket,
+/// which holds a few hundred filings in a large cluster.
 pub const BUCKETS: usize = 256;
 
 /// Maximum [`Filing::weight`]. A full set of the longest search terms weighs 26 KB.
@@ -23,6 +25,7 @@ pub struct FilingReplica {
     unsent: BTreeSet<FindingId>,
     /// The filings that changed for any reason, until [`Self::take_changed`].
     changed: BTreeSet<FindingId>,
+    /// The privacy filter, which removes erased names from each merged filing.
     erasures: Arc<Erasures>,
 }
 
@@ -38,6 +41,7 @@ impl Default for FilingReplica {
     }
 }
 
+/// The leading bits of an ID select its bucket.
 const BUCKET_SHIFT: u32 = u128::BITS - BUCKETS.ilog2();
 
 impl FilingReplica {
@@ -51,6 +55,7 @@ impl FilingReplica {
 
     /// Returns one digest of all filings except those of `excluded`, which must not repeat an ID.
     pub fn digest_without(&self, excluded: &[FindingId]) -> u64 {
+        // The bucket digests include the excluded hashes, so a second XOR cancels them.
         let hashes =
             excluded.iter().filter_map(|id| Some(hash_bytes(&encode(*id, self.all.get(id)?))));
         hashes.chain(self.digests.iter().copied()).fold(0, |digest, hash| digest ^ hash)
@@ -126,6 +131,7 @@ impl FilingReplica {
         };
         let kept: Filings = self.bucket(bucket).filter_map(changed).collect();
 
+        // A merge only adds, so the unfiltered filings have to be removed first.
         for id in kept.keys() {
             self.remove(*id);
         }
@@ -145,8 +151,9 @@ impl FilingReplica {
     }
 }
 
+/// Returns the bytes from which a filing's hash is computed, in format 1.
 fn encode(id: FindingId, filing: &Filing) -> Vec<u8> {
-    // Encoding fails only above the size of any message.
+    // Encoding fails only at the codec's size limit, which is far above `MAX_FILING_BYTES`.
     codec::encode(1, &(id.0, filing)).unwrap_or_default()
 }
 

@@ -58,8 +58,10 @@ pub struct FindingReplica {
     /// Unboxed, a million records took 140 MB more.
     records: BTreeMap<FindingId, Box<StoredRecord>>,
     digests: Digests,
+    /// The total encoded size of `records`.
     bytes: usize,
     dropped: u64,
+    /// The share of the replica that each sender and class of findings occupies.
     quota: Quota,
     overflowed: u64,
     /// Local changes that have not been pushed to peers.
@@ -67,6 +69,7 @@ pub struct FindingReplica {
     /// Local and remote changes that have not been persisted.
     dirty: BTreeSet<FindingId>,
     gc: GcState,
+    /// The privacy filter, which removes erased subjects from each merged record.
     erasures: Arc<Erasures>,
 }
 
@@ -82,7 +85,7 @@ struct StoredRecord {
 }
 
 impl StoredRecord {
-    /// Returns the size in typical records.
+    /// Returns the size in the quota's unit, which is the byte limit's average share per record.
     const fn quota_units(&self) -> usize {
         let typical_bytes = limits::MAX_BYTES / limits::MAX_RECORDS;
         (self.bytes as usize).div_ceil(typical_bytes)
@@ -105,7 +108,7 @@ pub enum MergeOutcome {
     Unchanged,
     /// The record was dropped because the replica is full; see [`FindingReplica::dropped`].
     Full,
-    /// The record was dropped because it is closed and below the floor; see [`gc`].
+    /// The record was dropped because it was closed before the collection horizon; see [`gc`].
     BelowFloor,
 }
 
@@ -141,6 +144,7 @@ impl FindingReplica {
 
         if existing.is_none() && !self.quota.admits(record.holder()) {
             self.overflowed += 1;
+            // The overflow finding's entity stands for many sources and has no target.
             record.entity = domain::entity::Entity::crowd(None);
             record.id = FindingId::new(&record.entity, record.class, record.first_seen.hour());
         }
@@ -243,6 +247,7 @@ impl FindingReplica {
         stored.charge(&mut self.quota);
 
         self.gc.sequence = self.gc.sequence.max(sequence);
+        // Digests are XORs, so this removes the old hash and adds the new one.
         self.digests.toggle(BucketId::from_id(record.id), old_hash ^ hash);
         Ok(MergeOutcome::Updated)
     }
@@ -253,6 +258,7 @@ impl FindingReplica {
         record: Cow<'_, ReplicatedFinding>,
         sequence: u64,
     ) -> Result<MergeOutcome, Error> {
+        // A finding that was closed and garbage-collected must not come back as open.
         let (record, was_closed) = self.close_again(record);
         let (hash, bytes) = hash(&self.key, &record)?;
         let exceeds_bytes = self.bytes + bytes as usize > self.limits.bytes;

@@ -38,11 +38,15 @@ pub struct GossipLink {
     pub error: Option<String>,
     /// Whether a sync has completed since the last failure.
     settled: bool,
+    /// Whether a sync that this node started is running.
     syncing: bool,
     /// Whether the member missed a batch after the last sync began, which that sync may not cover.
     behind: bool,
+    /// Number of pushed batches that the member has not acknowledged yet.
     in_flight: usize,
+    /// The time at which this node's last sync ended, successfully or not.
     last_attempt: Option<Duration>,
+    /// The time at which the member last started a sync with this node.
     last_peer_sync: Option<Duration>,
 }
 
@@ -91,6 +95,7 @@ impl GossipLinks {
     }
 
     pub fn on_lost(&mut self, id: u64, error: String) {
+        // A lost batch frees its in-flight slot like a delivered one.
         self.on_delivered(id);
         self.on_failure(id, error);
         if let Some(link) = self.all.get_mut(&id) {

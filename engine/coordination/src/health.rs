@@ -12,8 +12,8 @@ const DAY: Duration = Duration::from_secs(24 * 3_600);
 pub const CERTIFICATE_WARNING_PERIOD: Duration = Duration::from_secs(30 * 24 * 3_600);
 
 /// Clock skew in seconds that triggers a warning. Leases never compare clocks, but triage updates
-/// are ordered by wall time, and from half of [`MAX_SKEW_SECS`] a node relies on its peers' clocks
-/// instead. An unsynchronized clock drifts a few seconds per day, so warning at a sixth of that
+/// are ordered by wall time. At a third of [`MAX_SKEW_SECS`], or 20 s, a node starts to rely on its
+/// peers' clocks instead. An unsynchronized clock drifts a few seconds per day, so a warning at 5 s
 /// leaves days to fix it.
 pub const CLOCK_SKEW_WARNING_SECS: f64 = MAX_SKEW_SECS / 12.0;
 

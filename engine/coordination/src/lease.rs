@@ -105,6 +105,7 @@ impl Lease {
 
     /// Returns a renewal to send, or `None` after release. `now` must be read before sending.
     pub fn renew(&mut self, now: Duration) -> Option<LeaseRenewal> {
+        // A mutant is a deliberate bug for testing the simulations, and is off in production.
         let is_first = self.sent.is_empty() && self.held_from.is_none();
         if self.released || (is_live(Mutant::RenewalsEnd) && !is_first) {
             return None;
@@ -153,8 +154,8 @@ impl Lease {
         !self.released && last.is_none_or(|at| now.saturating_sub(at) >= self.terms.length / 4)
     }
 
-    /// Releases the lease permanently. Pass the result to [`Grantor::release`] so that the next
-    /// owner need not wait.
+    /// Releases the lease permanently, and returns its workload and epoch. Pass them to
+    /// [`Grantor::release`] so that the next owner need not wait.
     pub fn release(&mut self) -> (u32, u64) {
         self.released = true;
         self.held_from = None;

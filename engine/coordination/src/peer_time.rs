@@ -12,8 +12,9 @@ use domain::Timestamp;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// Maximum deviation from the median, in microseconds. A fast and a slow clock together use two
-/// thirds of the accepted skew. The rest allows for drift and delay, by which the medians differ.
+/// Maximum deviation from the median, in microseconds: a third of the accepted skew. The fastest
+/// and the slowest clock then differ by two thirds of it. The last third allows for the nodes'
+/// medians to differ because of drift and message delay.
 const MAX_DEVIATION_MICROS: i64 = (MAX_SKEW_SECS * 1e6 / 3.0) as i64;
 
 /// A peer's wall time, and the local monotonic time at which it was reported.

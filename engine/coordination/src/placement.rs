@@ -42,6 +42,7 @@ impl ClusterConditions {
 
     /// Returns the number of events by which the region's checkpoint lags the newest one.
     pub fn checkpoint_lag(&self, workload: u32, region: &Text) -> u64 {
+        // The empty name sorts first, so the range starts at the workload's first region.
         let from_workload = (workload, Text::default())..;
         let known =
             self.checkpoints.range(from_workload).take_while(|((other, _), _)| *other == workload);
@@ -62,6 +63,7 @@ pub(crate) enum NodeHealth {
     Healthy,
     Failed(Subject),
     Draining(Subject),
+    /// The node is no longer a member.
     Gone,
 }
 
@@ -85,7 +87,7 @@ pub(crate) struct Placement<'a> {
 }
 
 impl<'a> Placement<'a> {
-    /// Returns the placement of the shared workloads.
+    /// Returns the placement of the shared workloads, which are those that belong to no site.
     pub(crate) fn new(log: &'a ControlLog, conditions: &'a ClusterConditions) -> Self {
         Self::with_workloads(log, conditions, log.shared_workloads())
     }

@@ -74,6 +74,7 @@ impl FromStr for Permission {
     type Err = UnknownPermission;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
+        // Some role may write each resource, so the table of roles yields all write permissions.
         Role::ALL
             .iter()
             .flat_map(|(.., writes)| *writes)
@@ -152,7 +153,7 @@ impl Role {
         Self::ALL.iter().find(|(role, ..)| *role == self).map_or(&[], |(.., writes)| writes)
     }
 
-    /// Returns whether the role can read, which those of machines cannot.
+    /// Returns whether the role is meant for people. The roles of machines have no read access.
     pub const fn is_for_users(self) -> bool {
         !matches!(self, Self::Shipper | Self::Edge)
     }

@@ -4,6 +4,8 @@
 //! and report their totals. A clear regression in any region rolls the candidate back. An operator
 //! can enable automatic promotion with a flag ([`auto_flag`]); otherwise each promotion needs a
 //! command.
+//!
+//! The stages are *shadow* (scored without effect), *canary* (in use in one region) and *active*.
 
 mod evidence;
 pub mod limits;
@@ -23,7 +25,7 @@ use std::time::Duration;
 /// The latest reports of each node.
 pub type TrialReports = BTreeMap<u64, Vec<TrialReport>>;
 
-/// The prefix of the evidence of an automatic step.
+/// The start of an automatic step's evidence, a JSON object such as `{"auto":true,"rows":500}`.
 const AUTO_EVIDENCE_PREFIX: &str = "{\"auto\":true";
 
 /// Returns whether a bundle is promoted without an operator.
@@ -87,6 +89,7 @@ struct Trial<'a> {
     bundle: &'a BundleRecord,
     log: &'a ControlLog,
     reports: &'a TrialReports,
+    /// The time since this leader first saw the bundle in its current stage.
     age: Duration,
 }
 
@@ -106,6 +109,7 @@ impl Trial<'_> {
 
     /// Returns a rollback command if the bundle regresses in any region.
     fn check_regression(&self, config: &RolloutConfig) -> Option<Command> {
+        // `None` means that the stage is checked but has no canary region. Other stages return.
         let canary = match &self.bundle.stage {
             BundleStage::Shadow => None,
             BundleStage::Canary(region) => Some(region),
@@ -115,6 +119,8 @@ impl Trial<'_> {
 
         let sums = self.sums();
         let (region, reason) = sums.iter().find_map(|(region, sum)| {
+            // The canary region's production verdicts `with` the bundle are also compared with
+            // those of the other regions `without` it.
             let mut others = LiveCounts::default();
             for (other, totals) in &sums {
                 if other != region {
@@ -132,8 +138,9 @@ impl Trial<'_> {
         })
     }
 
-    /// Returns whether an automatic rollback is allowed. Rolling back the first bundle falls back
-    /// to locally trained models, which must not override an operator's activation.
+    /// Returns whether the active bundle may be rolled back automatically. It may not if an
+    /// operator activated it and it has no predecessor, because nodes would then fall back to their
+    /// locally trained models against the operator's choice.
     fn can_roll_back(&self) -> bool {
         let was_automatic = self
             .bundle
@@ -195,8 +202,9 @@ impl Trial<'_> {
         Some(Command::ActivateBundle { version: self.version, expected_epoch, evidence })
     }
 
-    /// Returns the smallest fully ready region, once a majority of all nodes is ready. Events stay
-    /// in their region, so one with under a tenth of the busiest region's would delay the trial.
+    /// Returns the smallest fully ready region, once a majority of all nodes is ready. A region
+    /// with under a tenth of the busiest region's rows is skipped: it scores only its own events,
+    /// and would take too long to gather evidence.
     fn canary_region(&self) -> Option<Text> {
         let members = self.log.nodes().members();
         let is_ready = |id: &u64| self.bundle.ready.contains_key(id);

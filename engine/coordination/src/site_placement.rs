@@ -1,5 +1,6 @@
 //! Places sites: creates the default ones, chooses their failover regions, plans takeovers, and
-//! balances the sites of each region by measured load.
+//! balances the sites of each region by measured load. A *site* is a set of logs that one node
+//! analyzes together.
 //!
 //! Load never decides a site's region. A site is indivisible, so a busy one may fit nowhere, and it
 //! must still fail over and return. Load only selects the node within a region.
@@ -24,7 +25,8 @@ pub const MIN_UTILIZATION_GAIN: u64 = 10;
 /// the new region must receive the site's whole checkpoint.
 const MIN_LATENCY_GAIN: Duration = Duration::from_millis(5);
 
-/// Returns the commands that create the identity site and the default site of each region.
+/// Returns the commands that create each region's default site and the identity site, which tracks
+/// accounts across all sites. Its home is the region of the admitted node with the lowest id.
 pub fn missing_sites(log: &ControlLog) -> Vec<Command> {
     if !log.supports(Feature::Sites) {
         return Vec::new();
@@ -140,7 +142,9 @@ fn failover_update(
     let gain = round_trip.saturating_sub(latency.round_trip(home, best));
     let is_nearer = gain > MIN_LATENCY_GAIN.max(round_trip / 4);
     // A region that is merely down stays: it usually returns before a new one has the state.
+    // Only one without members is replaced.
     let is_gone = placement.log.nodes().members().values().all(|node| node.region != *failover);
+    // A failover region that equals the home means that the site has none.
     let is_due =
         placement.region(owner) == Some(home) && (failover == home || is_gone || is_nearer);
 
@@ -189,6 +193,7 @@ fn move_within_region<'a>(
     let demand = placement.conditions.demand(number);
     let to = least_loaded(placement, region, demand)?;
 
+    // The gain is the drop from the owner's utilization to the higher of both nodes' afterwards.
     let remaining_load = placement.load(from) - demand;
     let remaining_fill = (remaining_load * 100).div_ceil(placement.capacity(from).max(1));
     let peak_after = placement.fill_with(to, demand).max(remaining_fill);

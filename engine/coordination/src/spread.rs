@@ -55,7 +55,8 @@ fn plan_homes<'a>(log: &'a ControlLog, open: &[&'a Text]) -> BTreeMap<u32, &'a T
         }
     }
 
-    // After an interrupted layout, the missing workloads may be fewer than a region's share.
+    // A new region may have received some missing workloads above, for example if their definition
+    // was interrupted. It takes the rest of its share from other regions.
     for region in newly_opened {
         assign_share(&mut homes, region, open.len());
     }
@@ -88,6 +89,7 @@ fn count(homes: &BTreeMap<u32, &Text>, region: &Text) -> usize {
 fn assign_share<'a>(homes: &mut BTreeMap<u32, &'a Text>, region: &'a Text, open: usize) {
     for _ in count(homes, region)..homes.len() / open {
         let home_count = |number: &u32| count(homes, homes[number]);
+        // `max_by_key` returns the last maximum, so `rev` selects the lowest workload number.
         let Some(donor) = homes.keys().rev().copied().max_by_key(home_count) else { return };
         homes.insert(donor, region);
     }
@@ -96,7 +98,9 @@ fn assign_share<'a>(homes: &mut BTreeMap<u32, &'a Text>, region: &'a Text, open:
 /// Picks another open region, or `home` if there is none.
 fn pick_failover<'a>(number: u32, home: &'a Text, open: &[&'a Text]) -> &'a Text {
     let others: Vec<&Text> = open.iter().copied().filter(|region| *region != home).collect();
-    // Use the workload number: its rank in the home region shifts whenever another one moves.
+
+    // Homes are dealt out in turn, so this quotient approximates the workload's rank in its home
+    // region. The true rank is not used, because it shifts whenever another workload moves.
     let at = (number / open.len() as u32) as usize % others.len().max(1);
     others.get(at).copied().unwrap_or(home)
 }

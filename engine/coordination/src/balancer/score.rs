@@ -37,10 +37,13 @@ impl Display for BalanceScore {
 /// The running sums from which the score is computed.
 #[derive(Clone, Debug)]
 pub(super) struct ScoreSums {
+    /// The demand of all workloads.
     demand: f64,
+    /// The demand that has a healthy owner.
     served: f64,
+    /// The served demand whose owner is within the latency bound of its home region.
     quick: f64,
-    /// The fair load of each healthy node.
+    /// The load that each healthy node would have if all had the same utilization.
     fair: BTreeMap<u64, f64>,
     /// Total absolute deviation from the fair loads.
     imbalance: f64,
@@ -75,6 +78,9 @@ impl ScoreSums {
 
     pub(super) fn score(&self) -> BalanceScore {
         let share = |part: f64, all: f64| if all > 0.0 { part / all } else { 1.0 };
+
+        // The imbalance is halved because it counts misplaced load twice: as an excess on one node,
+        // and as a deficit on another.
         BalanceScore {
             served: share(self.served, self.demand),
             quick: share(self.quick, self.served),
@@ -91,6 +97,7 @@ impl ScoreSums {
             (load + added_load - fair).abs() - (load - fair).abs()
         };
 
+        // `score` does not read `fair`, so an empty map saves a clone.
         let moved = Self {
             imbalance: self.imbalance
                 + imbalance_change(step.from, -demand)
@@ -115,7 +122,7 @@ fn fair_loads(placement: &Placement<'_>, served: f64) -> BTreeMap<u64, f64> {
     let healthy: Vec<u64> = members.filter(|node| placement.is_healthy(*node)).collect();
     let capacity: u128 = healthy.iter().map(|node| u128::from(placement.capacity(*node))).sum();
 
-    // If no capacity is known, all load counts as misplaced.
+    // If no capacity is known, every fair load is zero.
     let fill = if capacity > 0 { served / capacity as f64 } else { 0.0 };
     healthy.into_iter().map(|node| (node, fill * placement.capacity(node) as f64)).collect()
 }

@@ -105,7 +105,7 @@ impl AccessControl {
         &self.passes
     }
 
-    /// Returns a copy with the password hashes redacted.
+    /// Returns a copy with empty password hashes, which still shows who has a password.
     #[must_use]
     pub fn without_passwords(&self) -> Self {
         let mut access = self.clone();
@@ -178,7 +178,8 @@ impl AccessControl {
         Ok(CommandReply::Done)
     }
 
-    /// Adds a token and prunes the expired ones.
+    /// Adds a token and prunes the expired ones. The control log has no clock, so the token's time
+    /// of issue serves as the current time.
     pub(super) fn add_token(&mut self, id: TokenId, token: &AccessToken) -> ApplyResult {
         check_name(ObjectKind::Token, &token.name)?;
         check_size(ObjectKind::Token, token.by.len(), super::limits::MAX_NAME_BYTES)?;
@@ -251,6 +252,7 @@ impl AccessControl {
             return Err(Rejection::Exists(ObjectKind::Token, session.to_string().into()));
         }
 
+        // A new user starts unlocked, with the link's role. An existing user keeps their role.
         if !self.people.contains_key(&name) {
             self.put_user(&name, role, false, now, max_users)?;
         }

@@ -110,6 +110,8 @@ impl Approvals {
         Ok(())
     }
 
+    /// Records a user's decision. One denial is final. Requesters may deny their own requests, but
+    /// not approve them.
     pub(super) fn decide(
         &mut self,
         id: ApprovalId,
@@ -120,7 +122,8 @@ impl Approvals {
         check_name(ObjectKind::User, user)?;
         let approval = self.0.get_mut(&id).ok_or_else(|| unknown(ObjectKind::Approval, id))?;
 
-        // The first late decision changes the state, so it gets a reply. Later ones are rejected.
+        // A rejected command must change nothing, so the late decision that expires the approval
+        // gets a normal reply. So does a user who repeats their approval.
         if approval.expire_if_due(now) || (approve && approval.approvers.contains(user)) {
             return Ok(CommandReply::Approval(approval.state));
         }

@@ -1,4 +1,6 @@
 //! Certificate revocation by name and time of issue.
+//!
+//! Nodes and human operators have separate namespaces, between which `operator` selects.
 
 use super::limits::{MAX_BARRED_NAMES, MAX_REVOKED_NAMES};
 use super::reply::{ApplyResult, CommandReply, ObjectKind, check_capacity, check_name};
@@ -77,7 +79,9 @@ impl Revocations {
 
         let reply =
             if is_barred { barred.bar(name, operator)? } else { barred.unbar(name, operator)? };
-        // An older release did not record when it barred a name, so lifting that bar revokes all.
+
+        // A barred name without an entry was barred by an older release, which did not record the
+        // time. Lifting that bar therefore revokes all certificates that were issued until now.
         if reply == CommandReply::Done && (is_barred || !is_known) {
             let until = self.0.entry(key).or_insert(now);
             *until = now.max(*until);

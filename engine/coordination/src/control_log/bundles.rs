@@ -1,5 +1,8 @@
 //! The lifecycle of a model bundle: registered, shadow, ready on nodes, canary, active, and
 //! rollback.
+//!
+//! Each transition takes the log `index` of its command, and `evidence`: a short text that tells
+//! operators why the step was taken.
 
 use super::command::Hash;
 use super::limits::{MAX_BUNDLES, MAX_EVIDENCE_BYTES, MAX_ROLLBACK_DEPTH};
@@ -215,6 +218,8 @@ impl Bundles {
         Ok(CommandReply::Done)
     }
 
+    /// Activates a canary bundle if the last activation or rollback had the epoch `expected`.
+    /// `epoch` is the control log's counter, from which the new epoch is drawn.
     pub(super) fn activate(
         &mut self,
         index: u64,
@@ -243,6 +248,7 @@ impl Bundles {
         Ok(self.next_epoch(epoch))
     }
 
+    /// Withdraws a bundle. If it is active, the previous one returns under a new epoch.
     pub(super) fn rollback(
         &mut self,
         index: u64,

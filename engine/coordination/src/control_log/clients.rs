@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct ClientSession {
+    /// By the sequence number of the request.
     replies: BTreeMap<u64, CommandReply>,
     /// Replies up to and including this sequence number have been evicted.
     forgotten: Option<u64>,
@@ -46,9 +47,12 @@ impl ReplyCache {
                 .then_some(CommandReply::Rejected(Rejection::ReplyEvicted { sequence }));
         }
 
+        // The client is new or was evicted. `opened` is the log index that it saw when it started.
+        // A future index is refused: once evicted, it would raise `forgotten` above new clients.
         if client.opened > index {
             return Some(CommandReply::Rejected(Rejection::FutureClient(client)));
         }
+        // The request of an evicted client may have been applied already.
         let may_be_evicted = self.forgotten.is_some_and(|forgotten| client.opened <= forgotten);
         may_be_evicted.then_some(CommandReply::Rejected(Rejection::ClientEvicted(client)))
     }

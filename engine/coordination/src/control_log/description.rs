@@ -42,8 +42,8 @@ const fn tenant(name: &'static str, feature: Feature, resource: Resource) -> Des
 }
 
 impl Command {
-    /// Returns the released name. Scripts filter audit entries and spans on it, so it stays the
-    /// same when a variant is renamed.
+    /// Returns the name under which the command was first released. Scripts filter audit entries
+    /// and spans on it, so it stays the same when a variant is renamed.
     pub fn name(&self) -> &'static str {
         self.describe().name
     }
@@ -83,6 +83,7 @@ impl Command {
     }
 
     /// Classifies the command. There is no wildcard arm, so that a new command has to be added.
+    /// The resource `Keys` also stands for state that the nodes manage themselves.
     fn describe(&self) -> Description {
         match self {
             Self::AddRegion { .. } => cluster("AddRegion", Base, Regions).watched(),

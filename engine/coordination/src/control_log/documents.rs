@@ -43,6 +43,7 @@ impl Documents {
         }
         check_size(ObjectKind::Document, name.len(), MAX_DOCUMENT_NAME_BYTES)?;
 
+        // Writing the current content succeeds whichever version was expected.
         let current = self.0.get(name);
         if current.map(|current| current.hash) == hash {
             return Ok(CommandReply::Unchanged);

@@ -161,6 +161,7 @@ impl fmt::Display for Feature {
 }
 
 /// Returns the feature that gives a flag its effect. An older node would store it and ignore it.
+/// Clearing a flag needs no feature, except for the flags of encryption and signing.
 pub(super) fn flag_feature(name: &str, value: Option<&str>) -> Feature {
     match name {
         _ if is_key_flag(name) => Feature::Vault,
@@ -173,6 +174,8 @@ pub(super) fn flag_feature(name: &str, value: Option<&str>) -> Feature {
     }
 }
 
+/// Returns the feature that gives a document its effect. A `hash` of `None` removes the document.
+/// The documents under `DOCUMENT_PREFIX` are context tables.
 pub(super) fn document_feature(name: &str, hash: Option<&Hash>) -> Feature {
     match name {
         PARSERS_DOCUMENT => Feature::Parsers,
@@ -209,6 +212,7 @@ pub(super) const fn role_feature(role: Role) -> Feature {
 }
 
 pub(super) const fn token_feature(token: &AccessToken) -> Feature {
+    // The match makes a new kind of token a compile error here.
     let kind = match token.kind {
         TokenKind::Link | TokenKind::Session | TokenKind::Key => Feature::Access,
     };

@@ -39,7 +39,7 @@ pub const MAX_REVOKED_NAMES: usize = 16_384;
 /// Allows several workloads per node, so that load can move in small parts.
 pub const MAX_WORKLOADS: usize = 1_024;
 
-/// Shards are numbered from 0. With a million entities, each holds about 250.
+/// Exclusive bound on shard numbers. Those from `SHARDS` on are for the workloads of sites.
 pub const MAX_SHARDS: u32 = 4_096;
 
 /// Bundles in any stage: one per day for a month. At the limit, one must be retired first.
@@ -67,7 +67,7 @@ pub const MAX_DOCUMENTS: usize = 256;
 /// A document name consists of a kind and a name.
 pub const MAX_DOCUMENT_NAME_BYTES: usize = 2 * MAX_NAME_BYTES;
 
-/// Covers the runs in progress and the ended runs whose effects last longest.
+/// Maximum number of playbook runs, not counting ended ones whose actions are still in effect.
 pub const MAX_RUNS: usize = 256;
 
 /// Maximum number of runs, including the ended ones whose actions are still in effect.

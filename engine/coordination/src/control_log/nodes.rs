@@ -28,6 +28,8 @@ pub struct Node {
 pub struct Nodes {
     regions: BTreeSet<Text>,
     present: BTreeMap<u64, Node>,
+    /// The ids of departed nodes, which are never reused. At the limit, the lowest id is folded
+    /// into `left_below`.
     left: BTreeSet<u64>,
     /// Every non-member id up to and including this one counts as departed.
     left_below: Option<u64>,
@@ -79,6 +81,7 @@ impl Nodes {
         Ok(CommandReply::Done)
     }
 
+    /// Adds a node, or records the new address and incarnation of a member that has restarted.
     pub(super) fn join(&mut self, id: u64, node: Node) -> ApplyResult {
         check_name(ObjectKind::Node, &node.name)?;
         check_size(ObjectKind::Address, node.address.len(), MAX_ADDRESS_BYTES)?;

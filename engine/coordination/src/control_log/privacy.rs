@@ -33,7 +33,8 @@ pub struct Privacy {
 }
 
 impl Privacy {
-    /// The roles that can be limited. The others administer what holds names.
+    /// The roles that can be limited to pseudonyms. The other roles manage data that contains real
+    /// names.
     pub const LIMITABLE: [Role; 4] = [Role::Viewer, Role::Auditor, Role::Analyst, Role::Responder];
 
     pub const fn version(&self) -> u64 {
@@ -83,6 +84,7 @@ impl Privacy {
             }
         };
 
+        // Changes of pseudonyms return above, because `version` covers only erasures and holds.
         self.version += u64::from(is_changed);
         Ok(CommandReply::done_if(is_changed))
     }
@@ -105,13 +107,15 @@ impl Privacy {
 
         let id = erasure.subject.id;
         let mut merged = erasure.clone();
-        // One forged time stamp must not blind detection for good.
+        // `at` is the time of the order, and `until` the last event time that is erased. Without a
+        // cap, one event with a forged future time would hide the subject from detection for good.
         merged.until = merged.until.min(merged.at.plus_secs(erasure::MAX_LEAD_SECS));
         match self.erasures.get(&id) {
             None => check_capacity(ObjectKind::Erasure, self.erasures.len(), MAX_ERASURES)?,
             Some(known) => {
                 merged.at = merged.at.max(known.at);
                 merged.until = merged.until.max(known.until);
+                // The known profiles come first, so the limit never narrows the earlier erasure.
                 let added = erasure.subject.profiles.difference(&known.subject.profiles);
                 let all = known.subject.profiles.iter().chain(added);
                 merged.subject.profiles = all.take(MAX_PROFILE_KEYS).copied().collect();
@@ -121,6 +125,7 @@ impl Privacy {
             }
         }
 
+        // This comes last, so that repeating an erasure succeeds even after a hold was placed.
         if self.holds.contains_key(&id) {
             return Err(Rejection::UnderLegalHold(id.to_string().into()));
         }

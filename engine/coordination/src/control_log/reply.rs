@@ -179,14 +179,15 @@ pub enum Rejection {
     InvalidTenant(Text),
 }
 
-/// Returns the unit of a size limit. A region's limit is on either its name or a count.
+/// Returns the unit of a size limit. Quorums and shards are plain numbers. `Region` has no unit
+/// either, because it is used both for a name that is too long and for too many regions in a scope.
 const fn size_unit(kind: ObjectKind) -> &'static str {
     use ObjectKind::{Quorum, Region, Shard};
     if matches!(kind, Quorum | Region | Shard) { "" } else { " bytes" }
 }
 
-/// Describes a full collection, with advice. Replies are replicated state, so links and keys share
-/// one kind and are distinguished by their limits.
+/// Describes a full collection, with advice. Sign-in links and API keys share one kind, so only
+/// their limits tell them apart. A new kind would change the replies, which are replicated state.
 fn describe_full(kind: ObjectKind, limit: u64) -> String {
     match kind {
         ObjectKind::Token if limit == super::limits::MAX_API_KEYS as u64 => {

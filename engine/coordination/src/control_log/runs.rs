@@ -54,6 +54,7 @@ impl Runs {
             return Err(Rejection::Full(ObjectKind::Run, self.runs.len() as u64));
         }
 
+        // Runs in effect do not count toward `MAX_RUNS`, only toward `MAX_STORED_RUNS`.
         let limit = MAX_STORED_RUNS.min(MAX_RUNS + self.in_effect(now));
         let excess = (self.runs.len() + 1).saturating_sub(limit);
         let mut expired: Vec<_> = self

@@ -34,13 +34,14 @@ pub(super) const VAULT_FLAG_PREFIX: &str = "vault.";
 /// The prefix of the flags that hold the signatures of bundles and their trusted signers.
 const SIGNING_FLAG_PREFIX: &str = "signing.";
 
-/// Returns whether a flag belongs to the vault or to bundle signatures.
+/// Returns whether a flag belongs to encryption at rest or to bundle signatures.
 pub fn is_key_flag(name: &str) -> bool {
     name.starts_with(VAULT_FLAG_PREFIX) || name.starts_with(SIGNING_FLAG_PREFIX)
 }
 
 /// Returns the flag that holds a bundle's signature until the bundle is retired.
 pub fn signature_flag(hash: &[u8; 32]) -> Text {
+    // Half of the hash keeps the name within the 64 bytes that a flag's name may have.
     let hex = blake3::Hash::from(*hash).to_hex();
     format!("{SIGNING_FLAG_PREFIX}bundle.{:.32}", hex.as_str()).into()
 }
@@ -51,7 +52,7 @@ pub const PARSERS_DOCUMENT: &str = "parsers.json";
 /// The document that lists the installed content packs.
 pub const PACKS_DOCUMENT: &str = "packs.json";
 
-/// The committed garbage collection horizon.
+/// The committed horizon for the garbage collection of closed findings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct GcFloor {
     /// Closed records last triaged at or before this time are removed.
@@ -66,7 +67,8 @@ impl GcFloor {
     /// [`Command::RaiseGcFloor`]: crate::control_log::Command::RaiseGcFloor
     pub const FLAG: &str = "threats.floor";
 
-    /// Returns the committed floor, if any.
+    /// Returns the committed floor, if any. The flag holds the time in microseconds and the ids of
+    /// the away members, as in `1700000000000000 3,5`.
     pub fn from_settings(settings: &ClusterSettings) -> Option<Self> {
         let (at, away) = settings.flags().get(Self::FLAG)?.split_once(' ')?;
         let away = away.split(',').filter(|id| !id.is_empty()).map(str::parse);
@@ -86,6 +88,7 @@ impl GcFloor {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterSettings {
     flags: BTreeMap<Text, Text>,
+    /// The wrapped copies of each key, by the id of the node that can unwrap them.
     keys: BTreeMap<Text, BTreeMap<u64, Vec<u8>>>,
 }
 

@@ -2,6 +2,8 @@
 //!
 //! Each site has a workload, which records its regions, owner and epoch. The workload's one shard
 //! lies beyond those of the entities, so it is leased and fenced like any other but routes nothing.
+//!
+//! A *division* is a site that takes the events of some networks from its parent site.
 
 use super::access::{AccessControl, TokenId, TokenKind};
 use super::limits::{MAX_SITE_NETWORKS, MAX_SITES, MAX_WORKLOADS, SHARDS, WORKLOADS};
@@ -20,6 +22,7 @@ pub const IDENTITY_SITE: &str = "identity";
 
 /// Returns the name of the site for logs that arrive in `region` and name no site.
 pub fn default_site(region: &str) -> &str {
+    // A default site is named after its region, unless that is the reserved name.
     if region == IDENTITY_SITE { "identity-logs" } else { region }
 }
 
@@ -89,7 +92,8 @@ pub(super) struct NewSite<'a> {
     pub settings: &'a SiteSettings,
 }
 
-/// Returns the only shard of a site's workload.
+/// Returns the only shard of a site's workload. Sites number their workloads from `WORKLOADS` and
+/// their shards from `SHARDS`, in the same order.
 const fn site_shard(workload: u32) -> u32 {
     SHARDS + workload - WORKLOADS
 }
@@ -128,6 +132,7 @@ pub struct Site {
 pub struct Sites {
     /// By workload.
     all: BTreeMap<u32, Site>,
+    /// The workload of each bound key's site.
     keys: BTreeMap<TokenId, u32>,
     /// The newest site's workload. Numbers are reused last, because nodes store state under them.
     newest: u32,
@@ -178,6 +183,7 @@ impl Sites {
         }
 
         let invalid = |reason: String| Err(Rejection::InvalidSite(reason.into()));
+        // Either both a parent and networks are given, or neither.
         if site.parent.is_some() == networks.is_empty() {
             return invalid("a division needs both a parent site and a network".into());
         }
@@ -275,6 +281,7 @@ impl Sites {
         self.check(number, &site, nodes)?;
         self.check_regions(number, PlacedSite { site: &site, home }, workloads)?;
 
+        // The home also serves as the failover region until the leader chooses another.
         let workload = Workload::unowned([site_shard(number)].into(), home, home);
         workloads.define(number, workload, nodes)?;
         self.all.insert(number, site);

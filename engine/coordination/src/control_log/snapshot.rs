@@ -1,4 +1,7 @@
 //! The snapshot formats of the control log.
+//!
+//! A snapshot's first byte is its format. Serde skips the fields of `ControlLog` that format 4
+//! lacks, so later formats append them in a tuple. Tuples add no bytes, however they are nested.
 
 use super::clients::ReplyCache;
 use super::tenants::{Tenant, TenantSettings};
@@ -42,7 +45,7 @@ struct TenantEntry {
     length: u64,
 }
 
-/// The fields of format 1, in order.
+/// The fields of format 1, in order. The numbers are the applied index and the epoch.
 type LegacySnapshot =
     (u64, u64, Nodes, Workloads, Bundles, (Playbooks, ClusterSettings, Approvals, ReplyCache));
 
@@ -56,6 +59,7 @@ pub enum Error {
 impl ControlLog {
     /// Encodes a snapshot that older releases can read if possible. The limits ensure that it fits.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
+        // Mutants are deliberate bugs for testing the simulations, and are off in production.
         if is_live(Mutant::SnapshotForgetsReplies) {
             let without = Self { clients: ReplyCache::default(), ..self.clone() };
             return without.encode_snapshot();
@@ -162,6 +166,7 @@ impl ControlLog {
                     codec::decode(FORMAT_WITH_PRIVACY, bytes)?;
                 Self { reach, runs, level, sites, privacy, ..log }
             }
+            // The codec rejects an unknown format here.
             _ => {
                 let (log, reach, runs, level, sites, privacy, revocations) =
                     codec::decode(FORMAT_WITH_REVOCATIONS, bytes)?;
@@ -170,6 +175,7 @@ impl ControlLog {
         })
     }
 
+    /// Decodes formats 1 to 3.
     fn decode_legacy(format: u8, bytes: &[u8]) -> Result<Self, Error> {
         let mut log = Self::default();
         let first: LegacySnapshot;

@@ -2,7 +2,8 @@
 //!
 //! Each tenant has a complete [`ControlLog`] of its own, so code that reads one cannot reach
 //! another tenant's state. The outer log is that of the default tenant. It alone describes the
-//! cluster, and the others hold a copy of that part.
+//! cluster, and the others hold a copy of that part. The default tenant is the *provider*, and its
+//! users can be *guests* with a role in other tenants.
 
 use super::access::{AuthenticatedCaller, TokenId, TokenKind};
 use super::limits::{MAX_LOGO_BYTES, MAX_NAME_BYTES, MAX_REMOVED_TENANTS, MAX_TENANTS};
@@ -198,6 +199,7 @@ impl ControlLog {
             return caller;
         }
 
+        // The token is not the tenant's own, so it may be the session of a guest.
         let provider_user =
             self.authenticate(id, now).filter(|caller| caller.kind == Some(TokenKind::Session))?;
         let name = guest_name(&provider_user.name);
@@ -206,8 +208,9 @@ impl ControlLog {
         Some(AuthenticatedCaller { name, role, kind: None, regions, site: None })
     }
 
-    /// Returns whether an SSO user who signs in to `tenant` directly has been disabled by the
-    /// provider, or by the tenant as the provider's user. The part after `~` identifies the person.
+    /// Returns whether an SSO user who signs in to `tenant` directly has a locked account, either
+    /// at the provider or in the tenant, where it may be a guest's. All SSO accounts of one person
+    /// have the same ID after the `~` in their names.
     pub fn is_disabled_in(&self, tenant: &str, user: &str) -> bool {
         let Some(id) = user.rfind('~').map(|at| &user[at..]) else { return false };
         let logs = [Some(self), self.of_tenant(Some(tenant))].into_iter().flatten();
@@ -234,6 +237,7 @@ impl ControlLog {
         }
 
         check_capacity(ObjectKind::Tenant, self.tenants.all.len(), MAX_TENANTS)?;
+        // This is checked here, so that a removal never fails for lack of room for the name.
         check_capacity(ObjectKind::Tenant, self.tenants.removed.len(), MAX_REMOVED_TENANTS)?;
         let tenant = Tenant { settings: settings.clone(), log: Self::default() };
         self.tenants.all.insert(name.clone(), tenant);
@@ -256,7 +260,9 @@ impl ControlLog {
         command: &NestedCommand,
     ) -> ApplyResult {
         let command = command.decode().ok_or_else(|| invalid("the command is malformed"))?;
-        // Requests are routed by their token, so a copy of its ID would divert them.
+
+        // A request goes to the tenant that issued its token. A tenant that registered the ID of
+        // another's token could divert those requests.
         if let Command::AddToken { id, .. }
         | Command::AddScopedToken { id, .. }
         | Command::RedeemSignInLink { session: id, .. } = &command
@@ -286,6 +292,7 @@ impl ControlLog {
     /// Passes the effects of an applied command on to the tenants.
     pub(super) fn update_tenants(&mut self, command: &Command) {
         let Self { tenants, nodes, workloads, sites, settings, .. } = self;
+        // `InTenant` counts as cluster-wide, but changes nothing that the tenants copy.
         let is_shared = command.is_cluster_wide() && !matches!(command, Command::InTenant { .. });
 
         for Tenant { settings: tenant_settings, log } in tenants.all.values_mut() {

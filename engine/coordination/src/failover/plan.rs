@@ -17,7 +17,7 @@ pub enum MoveReason {
     NoOwner,
     /// The home region can take the workload again.
     Failback,
-    /// The site may no longer be in the owner's region.
+    /// The site's failover settings forbid the owner's region.
     Residency,
 }
 
@@ -38,7 +38,7 @@ impl Display for MoveReason {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FailoverStep {
     pub workload: u32,
-    /// The current owner and its region.
+    /// The current owner and its region, which is empty if the owner has left the cluster.
     pub from: Option<(u64, Text)>,
     /// The new owner and its region.
     pub to: (u64, Text),

@@ -34,8 +34,9 @@ impl Peer {
         self.window.phi(uptime.saturating_sub(self.silent_from), config)
     }
 
-    /// Returns whether the silence is within the normal interval. If so, phi is at most log10 2
-    /// regardless of history and need not be computed.
+    /// Returns whether the silence is within the normal interval. If so, phi (the suspicion level)
+    /// is at most about 0.3 regardless of history, and need not be computed. This shortcut is only
+    /// used with a threshold of at least 1, which such a phi cannot reach.
     pub(super) fn is_on_time(&self, uptime: Duration, config: &FailureDetectorConfig) -> bool {
         let silence = uptime.saturating_sub(self.silent_from);
         config.suspect >= 1.0 && silence <= config.pause + config.period && silence < config.silence
@@ -70,6 +71,7 @@ impl Peer {
         }
     }
 
+    /// Marks the peer as suspect or dead according to `phi`. Only heartbeats improve its state.
     pub(super) fn tick(&mut self, uptime: Duration, phi: f64, config: &FailureDetectorConfig) {
         if phi < config.suspect {
             return;
@@ -92,8 +94,8 @@ impl Peer {
         self.state == Liveness::Dead && self.streak >= DEAD_RECOVERY_BEATS
     }
 
-    /// Trusts the peer early. Its next failure repeats the penalty instead of doubling it, as it
-    /// would if the peer had stayed dead.
+    /// Declares the peer alive before it has sent all required heartbeats. One failure is taken
+    /// back, so that after the next one it needs the same number of heartbeats, not twice as many.
     pub(super) const fn end_damping(&mut self, uptime: Duration) {
         self.state = Liveness::Alive;
         self.recovered_at = uptime;

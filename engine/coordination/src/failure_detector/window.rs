@@ -43,6 +43,7 @@ impl Window {
         if self.intervals.is_empty() {
             return min;
         }
+        // The factor converts square microseconds to square seconds.
         let mean_of_squares = self.squares as f64 / self.intervals.len() as f64 * 1e-12;
         (mean_of_squares - self.raw_mean().powi(2)).max(0.0).sqrt().max(min)
     }
@@ -63,6 +64,8 @@ impl Window {
 
 /// Returns `-log10` of the upper tail of the standard normal distribution.
 fn normal_tail_phi(z: f64) -> f64 {
+    // The tail beyond `|z|` is `erfc(|z| / sqrt(2)) / 2`. Logarithms keep it from underflowing.
+    // Below the mean, the upper tail is one minus that.
     let is_below_mean = z < 0.0;
     let ln_tail = ln_erfc(z.abs() * std::f64::consts::FRAC_1_SQRT_2) - std::f64::consts::LN_2;
     let ln = if is_below_mean { (-ln_tail.exp()).ln_1p() } else { ln_tail };

@@ -11,7 +11,9 @@ use serde::{Deserialize, Serialize};
 /// Maximum number of counters per finding. Excess counters are dropped, but the record is not.
 pub const MAX_COUNTS: usize = 256;
 
-/// Marks the segment of a [`RangeCount`]. Its start and then its part fill the lower bits.
+/// Marks the segment of a [`RangeCount`]. From high to low, the other bits hold its start (40), its
+/// layout (15) and its index (8). Within a source, cumulative counters thus sort first, then the
+/// recount, and then the ranges by their start.
 const RANGE_FLAG: u64 = 1 << 63;
 
 /// The segment of a recount: the number of distinct verdicts in the ranges before its offset.
@@ -23,7 +25,7 @@ const RECOUNT_SEGMENT: u64 = RANGE_FLAG - 1;
 pub struct SourceCount {
     /// The cluster-wide source id.
     pub source: u64,
-    /// The part of the source: one file of a followed log, or a subset of its events.
+    /// One file of a followed log, `RECOUNT_SEGMENT`, or a range packed under `RANGE_FLAG`.
     pub segment: u64,
     /// The byte offset reached.
     pub offset: u64,
@@ -31,7 +33,8 @@ pub struct SourceCount {
     pub verdicts: u64,
 }
 
-/// The events of a site that one owner analyzes.
+/// The events of a site that one owner analyzes. A site can be split by network into *divisions*,
+/// whose owners then count different events of the same log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SitePart {
     /// Identifies the way in which the site is divided. It is 0 for an undivided site.
@@ -65,6 +68,7 @@ impl RangeCount {
     }
 
     fn may_share_events(&self, other: &Self) -> bool {
+        // The parts of one layout have no events in common.
         let are_siblings = self.part.layout == other.part.layout && self.part != other.part;
         !are_siblings && self.start < other.end && other.start < self.end
     }
@@ -90,6 +94,7 @@ impl Overlap {
         counts.chunk_by(|a, b| a.source == b.source).filter_map(Self::in_source)
     }
 
+    /// Returns the overlap in the sorted counters of one source, if they have one.
     fn in_source(counts: &[SourceCount]) -> Option<Self> {
         // Nobody knows which events a cumulative counter includes.
         if counts.iter().any(|count| count.segment < RECOUNT_SEGMENT) {
@@ -104,7 +109,8 @@ impl Overlap {
             }
         }
 
-        // The ranges are sorted by their start, so one pass suffices.
+        // Move the end past every range that crosses it. The ranges are sorted by their start, so
+        // one pass suffices.
         let end =
             ranges().fold(end?, |end, range| if range.crosses(end) { range.end } else { end });
         let ranges = ranges().filter(|range| range.end <= end).collect();
@@ -123,7 +129,7 @@ impl SourceCount {
         (self.segment == RECOUNT_SEGMENT).then_some(self.offset)
     }
 
-    /// Returns the range, unless this counter is cumulative.
+    /// Returns the range, unless this counter is cumulative or a recount.
     pub fn range(&self) -> Option<RangeCount> {
         let bits = self.segment.checked_sub(RANGE_FLAG)?;
         let layout = (bits >> u8::BITS) as u16 & SitePart::MAX_LAYOUT;
@@ -135,6 +141,7 @@ impl SourceCount {
         })
     }
 
+    /// Returns whether `other` is an earlier value of this counter, or a range that it contains.
     fn supersedes(&self, other: &Self) -> bool {
         if log_key(self) == log_key(other) {
             return (self.offset, self.verdicts) >= (other.offset, other.verdicts);
@@ -167,6 +174,7 @@ pub(super) fn merge(counts: &mut Vec<SourceCount>, new: SourceCount) -> bool {
     }
     counts.retain(|count| !new.supersedes(count));
     counts.truncate(MAX_COUNTS - 1);
+    // Avoid spare capacity: a node holds a million of these lists.
     counts.reserve_exact(1);
     counts.insert(position, new);
     true
@@ -189,6 +197,7 @@ fn source_total(counts: &[SourceCount]) -> u64 {
     };
     let is_outdated = counts.iter().filter_map(SourceCount::range).any(outdates);
 
+    // A valid recount replaces the ranges up to its end. An outdated one is ignored.
     let applies = |count: &SourceCount| match count.range() {
         Some(range) => is_outdated || range.end > end,
         None => !is_outdated || count.segment != RECOUNT_SEGMENT,
@@ -200,7 +209,8 @@ fn source_total(counts: &[SourceCount]) -> u64 {
 /// Adds up the counters of one source. The result is exact unless they have an [`Overlap`].
 ///
 /// Ranges that start at the same offset in different layouts stem from a request that was analyzed
-/// again after its site had been divided differently. The fullest attempt counts.
+/// again after its site had been divided differently. Each layout is one *attempt* at the same
+/// events, so only the attempt with the most verdicts counts.
 fn estimate(counts: &[SourceCount]) -> u64 {
     let origin = |count: &SourceCount| count.range().map(|range| range.start);
     let layout = |count: &SourceCount| count.range().map(|range| range.part.layout);

@@ -1,4 +1,5 @@
-//! Applies erasures to a replica. All nodes filter alike, so they converge without tombstones.
+//! Applies erasures, the orders to delete a subject's personal data, to a replica. All nodes filter
+//! alike, so they converge without tombstones.
 
 use super::{FindingReplica, ReplicatedFinding};
 use domain::FindingId;
@@ -6,7 +7,7 @@ use erasure::Erasures;
 use std::borrow::Cow;
 use std::sync::Arc;
 
-/// Returns what may be kept of a record.
+/// Returns a record without its erased targets, or `None` if the whole finding is erased.
 pub(super) fn filter<'a>(
     erasures: &Erasures,
     mut record: Cow<'a, ReplicatedFinding>,
@@ -35,6 +36,7 @@ impl FindingReplica {
 
     /// Applies the filter to the stored records in `from..=to`. Returns the number that changed.
     pub fn erase(&mut self, from: FindingId, to: FindingId) -> usize {
+        // `filter` clones a borrowed record only to change it.
         let is_intact = |record| {
             matches!(filter(&self.erasures, Cow::Borrowed(record)), Some(Cow::Borrowed(_)))
         };
@@ -45,7 +47,8 @@ impl FindingReplica {
             .collect();
 
         for id in &ids {
-            // What remains of it is smaller, and was valid before.
+            // `join` applies the filter and stores what remains. Its result is ignored, because
+            // that is part of a record that was valid and had room.
             if let Some(record) = self.discard(*id) {
                 let _ = self.join(record.into(), None);
                 self.dirty.insert(*id);

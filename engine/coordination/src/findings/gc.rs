@@ -109,6 +109,7 @@ pub(super) struct GcState {
     /// Tombstone changes that have not been persisted.
     tombstone_changes: TombstoneChanges,
     metadata_dirty: bool,
+    /// The latest acknowledgment time in the metadata that was last persisted.
     persisted_at: Option<Timestamp>,
     pub stats: GcStats,
 }
@@ -130,6 +131,7 @@ impl FindingReplica {
         self.gc.stats
     }
 
+    /// Returns the replica's position, to be passed to `record_ack` when the sync round ends.
     pub const fn mark(&self, now: Timestamp) -> SyncMark {
         SyncMark { sequence: self.gc.sequence, floor: self.gc.floor, at: now }
     }
@@ -172,6 +174,7 @@ impl FindingReplica {
             return None;
         }
 
+        // An unreachable member is away only if its last sync is older than the new floor.
         let silent = members.difference(reachable);
         let away =
             silent.filter(|node| acked_at(node).is_none_or(|acked| acked < at)).copied().collect();
@@ -237,6 +240,7 @@ impl FindingReplica {
 
     /// Removes a record from memory and from the disk, without a tombstone.
     pub(super) fn discard(&mut self, id: FindingId) -> Option<ReplicatedFinding> {
+        // Persisting any tombstone change also deletes the stored record.
         self.gc.tombstone_changes.insert(id, None);
         self.remove_record(id).map(|stored| stored.record)
     }
@@ -317,6 +321,8 @@ impl FindingReplica {
 
     /// Loads the persisted garbage collection state. Call this before restoring any record.
     pub fn resume(&mut self, metadata: GcMetadata, tombstones: BTreeMap<FindingId, Stamp>) {
+        // The records with the highest numbers may have been collected. New changes must still be
+        // numbered above every acknowledgment, or peers would seem to have them already.
         let last = metadata.acks.values().map(|ack| ack.sequence).max();
         self.gc.sequence = self.gc.sequence.max(last.unwrap_or_default());
         self.gc.floor = metadata.floor;

@@ -20,8 +20,9 @@ pub const MAX_TEXT_BYTES: usize = 1_024;
 
 pub const MAX_ASSIGNEE_BYTES: usize = 256;
 
-/// The floor advances by at least the retention divided by this number. Each advance briefly
-/// interrupts replication, and closed records outlive the retention by at most one step.
+/// The garbage collection floor, before which closed findings are removed, advances by at least the
+/// retention divided by this number. Each advance briefly interrupts replication, and closed
+/// records outlive the retention by at most one step.
 pub const FLOOR_STEPS: u32 = 16;
 
 /// A million tombstones take 64 MB. At 1,000 per day, they last three years beyond the retention.

@@ -153,6 +153,8 @@ impl ReplicatedFinding {
 
     /// Returns the name of the activity; see [`Finding::name`].
     pub fn name(&self) -> &'static str {
+        // Without a matching rule, the window detectors only know that the activity is unusual. It
+        // then gets a tentative name, such as `Possible network scan`.
         let by_windows = DetectorKind::PER_WINDOW.iter().any(|detector| self.has_voted(*detector));
         if by_windows && self.rules.distinct() == 0 {
             self.class.hypothesis()
@@ -171,7 +173,7 @@ impl ReplicatedFinding {
         sources.map(|source| (source[0].source, counts::total(source)))
     }
 
-    /// Returns the quota holder, which is based on the record's first source.
+    /// Returns the quota share that the record counts toward: its first source, class and severity.
     pub(super) fn holder(&self) -> QuotaHolder {
         let source = self.counts.first().map_or(0, |count| count.source);
         QuotaHolder::new(source, self.class, self.severity)
@@ -240,9 +242,11 @@ impl ReplicatedFinding {
     /// analyst could not see: a higher severity or a new victim.
     fn reopening_by(&self, other: &Self) -> Option<TriageState> {
         let triage = self.triage().filter(|_| !is_live(Mutant::ClosingHidesRise))?;
-        // A victim that the full sample rejects would look new after every closing.
+        // `targets` is a bounded sample. A victim for which it has no room is never stored, and
+        // would reopen the finding after every closing, so only one that it accepts is new.
         let is_new = |victim| self.targets.accepts(victim);
-        // With equal triage, the records differ only while an erasure has not reached both.
+        // A record with the same triage stems from the version that the analyst saw. An extra
+        // victim in it is one that has been erased here but not there yet, and is no new evidence.
         let has_new_victim = other.triage() != Some(triage) && other.victims().any(is_new);
 
         (other.severity > self.severity || has_new_victim).then(|| triage.reopening())
@@ -258,7 +262,7 @@ impl ReplicatedFinding {
         self.triage.get_or_insert_default().status.set(TriageStatus::Closed, stamp);
     }
 
-    /// Restamps the status to just after `floor`.
+    /// Restamps the status to just after `floor`, so that garbage collection keeps the record.
     pub(super) fn lift(&mut self, floor: Timestamp) {
         if let Some(triage) = &mut self.triage {
             triage.lift(floor);
@@ -324,6 +328,7 @@ impl ReplicatedFinding {
             return Err(Error::IdMismatch { id: other.id });
         }
 
+        // Reopen first, while it is still known which evidence each side had.
         let mut changed = false;
         for writes in [self.reopening_by(other), other.reopening_by(self)].iter().flatten() {
             changed |= self.merge_triage(writes);
@@ -347,6 +352,7 @@ impl ReplicatedFinding {
         changed |= self.rules.join(&other.rules);
 
         for count in &other.counts {
+            // A mutant is a deliberate bug for testing the simulations, and is off in production.
             if is_live(Mutant::CountsAreAdded)
                 && let Some(existing) =
                     self.counts.iter_mut().find(|existing| log_key(existing) == log_key(count))

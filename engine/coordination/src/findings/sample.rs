@@ -77,7 +77,8 @@ impl TextSample {
         match self.kept.get(SAMPLE_SIZE - 1) {
             None => self.kept.len() as u64,
             Some(last) => {
-                // Hashes are uniform, so this is also the sample's share of all texts.
+                // The sample covers this share of the hash space. Hashes are uniform, so it holds
+                // about the same share of all texts. Subtracting one makes the estimate unbiased.
                 let share = (hash(last) as f64 + 1.0) / 2f64.powi(64);
                 ((SAMPLE_SIZE - 1) as f64 / share) as u64
             }

@@ -1,5 +1,8 @@
 //! The triage state of a finding: status, assignee, classification and severity, as
 //! last-writer-wins registers.
+//!
+//! New evidence, such as a higher severity or a new victim, *overtakes* an analyst's decisions: an
+//! automatic *reopening* rewrites them under a special stamp.
 
 use crate::clock::{self, Stamp};
 use crdts::{CvRDT, LWWReg};
@@ -123,6 +126,7 @@ impl TriageState {
 
     /// Merges another state and returns whether anything changed.
     pub fn join(&mut self, other: &Self) -> bool {
+        // Unlike `||`, `|` joins all registers even if an earlier one has changed.
         self.status.join(&other.status)
             | (!is_live(Mutant::FieldNotJoined) && self.assignee.join(&other.assignee))
             | self.classification.join(&other.classification)
@@ -148,6 +152,7 @@ impl TriageState {
         {
             writes.classification.set(None, successor(marker));
         }
+        // The severity keeps its value. Only the stamp marks it as outdated.
         if let Some(LWWReg { val, marker }) = self.severity.0 {
             writes.severity.set(val, successor(marker));
         }
@@ -172,8 +177,9 @@ impl TriageState {
         stamps.max().filter(is_reopening)
     }
 
-    /// Restamps an older status to just after `floor`. The result is the same on all nodes, and its
-    /// counter is one that no clock issues, so the stamp stays unique.
+    /// Restamps an older status to just after `floor`, the time up to which closed findings are
+    /// garbage-collected. The result is the same on all nodes, and its counter is one that no clock
+    /// issues, so the stamp stays unique.
     pub(super) fn lift(&mut self, floor: Timestamp) {
         if let Some(LWWReg { val: status, marker: stamp }) = self.status.0 {
             let wall = clock::lifted(floor);

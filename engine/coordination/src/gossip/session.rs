@@ -49,14 +49,21 @@ pub struct SyncSession {
     round: Round,
 }
 
+/// One exchange, from comparing the digests to sending the records that differ.
 #[derive(Debug, Default)]
 struct Round {
+    /// The messages that are still to be sent.
     queue: VecDeque<SyncMessage>,
+    /// Number of messages sent.
     steps: usize,
+    /// The local replica's position at the start. After a complete round, the peer has all changes
+    /// up to it, which garbage collection needs to know.
     mark: SyncMark,
     /// The earliest wall time of either side in this round.
     earliest_time: Timestamp,
+    /// Whether the digests were equal at the start.
     equal: bool,
+    /// Whether a size limit cut a reply of either side.
     truncated: bool,
     /// Whether the peer may still lack some local records.
     incomplete: bool,
@@ -105,6 +112,7 @@ impl SyncSession {
         round.repaired += reply.repaired;
         round.earliest_time = round.earliest_time.min(reply.now);
 
+        // The first message holds the digests, to which an equal replica has nothing to reply.
         if round.steps == 1 {
             round.equal = reply.messages.is_empty();
             let peer_is_syncing = links.on_response(self.peer, now);

@@ -1,4 +1,5 @@
-//! Fencing: rejects effects from former owners.
+//! Fencing: rejects effects from former owners. Each new owner of a workload gets a higher *epoch*,
+//! which its effects carry.
 
 use crate::control_log::Workloads;
 use crate::control_log::limits::MAX_WORKLOADS;

@@ -77,7 +77,8 @@ impl Grantor {
     /// because their entities may move to another workload. Call this before deciding a batch of
     /// renewals.
     pub fn prune_removed(&mut self, log: &Workloads) {
-        // Both maps are sorted. Looking up each key took as long as deciding all renewals.
+        // Fast path: every grant's workload still exists. Both maps are sorted, so one shared
+        // iterator checks this in a single pass, which is much cheaper than a lookup per key.
         let mut existing = log.all().keys();
         if self.grants.keys().all(|workload| existing.any(|known| known == workload)) {
             return;
@@ -123,6 +124,7 @@ impl Grantor {
 
     /// Records that the owner of this epoch has stopped for good. Its later renewals are rejected.
     pub fn release(&mut self, (workload, epoch): (u32, u64), log: &Workloads) {
+        // Ignore an epoch that has not been assigned, or whose successor already has the grant.
         if log.all().get(&workload).is_none_or(|current| current.epoch < epoch) {
             return;
         }
@@ -131,6 +133,7 @@ impl Grantor {
             return;
         }
 
+        // Without an acknowledgment, the next owner does not wait for this lease to expire.
         let grant = self.grant(workload, epoch);
         grant.last_ack = None;
         grant.released = true;

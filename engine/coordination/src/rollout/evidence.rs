@@ -1,4 +1,7 @@
 //! Measurements of a candidate bundle, and the regression test applied to them.
+//!
+//! The *baseline* is the bundle of models that the candidate would replace. A *row* is one input
+//! that is scored. Rates are compared by their confidence bounds, so noise causes no rollback.
 
 use super::limits::{
     BUDGET_FACTOR, MAX_EXTRA_LATE_RATE, MAX_EXTRA_MISSING_RATE, MAX_SLOWDOWN, MIN_BATCHES,
@@ -184,7 +187,8 @@ fn paired_regression(pairs: &PairedCounts, tolerated_rate: f64) -> Option<&'stat
         return Some("detector scores are missing");
     }
 
-    // There may be no baseline, in which case its time is zero.
+    // The baseline counts as slow enough that up to `SLOW_MICROS` per row always passes. This also
+    // covers a missing baseline, whose time is zero. `STALL_MICROS` allows for a preempted thread.
     let baseline_micros = took.max(rows.saturating_mul(SLOW_MICROS) / MAX_SLOWDOWN);
     if micros.saturating_sub(STALL_MICROS) > baseline_micros.saturating_mul(MAX_SLOWDOWN) {
         return Some("scoring is slow");

@@ -75,7 +75,8 @@ pub(super) fn describe_command(command: &Command) -> String {
     }
 }
 
-/// Returns the command's `Debug` text under its released name. It includes the names of the fields.
+/// Returns the command's `Debug` text, with the stable `Command::name` in place of the variant's
+/// name, as in `send LeaveNode { node: 3 }`.
 fn describe_in_full(command: &Command) -> String {
     let debug = format!("{command:?}");
     let fields = debug.trim_start_matches(char::is_alphanumeric);
