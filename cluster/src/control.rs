@@ -260,7 +260,7 @@ pub(crate) fn decode<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, 
     codec::decode(VERSION, bytes)
 }
 
-/// Sends a request to the node at `address`.
+/// Sends a request to the node at `address`, whatever its id.
 pub fn call<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -299,7 +299,8 @@ pub fn capabilities<'a>(
             other => return Err(Error::Refused(format!("unexpected response: {other:?}"))),
         }
 
-        // The last request that level 2 added. Even a refusal shows that the node decoded it.
+        // The node has level 1 (`BASE`) or 2 (`LEGACY`). `RegionScopes` is the newest request of
+        // level 2, so it tells them apart. Even a refusal shows that the node decoded it.
         let left = deadline.saturating_duration_since(Instant::now());
         let response =
             call_node(transport, address, node, &ControlRequest::RegionScopes, left).await?;
@@ -351,6 +352,7 @@ pub fn call_leader<'a>(
         }
 
         loop {
+            // In reverse, an address's index is the number of addresses that remain after it.
             for (untried, address) in addresses.iter().enumerate().rev() {
                 let left = deadline.saturating_duration_since(Instant::now());
                 if left.is_zero() {

@@ -52,6 +52,7 @@ pub struct Coordinator {
     /// The time at which each previously dead peer recovered.
     recovered_at: BTreeMap<u64, Duration>,
     sent_heartbeats: u64,
+    /// Whether this node accepts workloads. It stops doing so before it shuts down.
     ready: bool,
     load: NodeLoad,
     /// Each workload's epoch, and the time at which it was first seen.
@@ -182,6 +183,8 @@ impl Coordinator {
             self.recovered_at.insert(from, now);
         }
         self.log_changes(&changes);
+
+        // The detector watches only members.
         if self.detector.state(from).is_none() {
             return false;
         }
@@ -238,6 +241,7 @@ impl Coordinator {
         renewals: &[LeaseRenewal],
         log: &ControlLog,
     ) -> Vec<(LeaseRenewal, RenewalDecision)> {
+        // Non-members get no leases, nor do the nodes of a region that an operator has isolated.
         let region = log.nodes().members().get(&node).map(|member| &member.region);
         let directives = directives::all(log.settings());
         let is_isolated =
@@ -290,6 +294,7 @@ impl Coordinator {
         let is_quiet = |since| now.saturating_sub(since) >= limits::QUIET_PERIOD;
         let settled = self.healthy_since.is_some_and(is_quiet);
         let mut failed = if settled { self.agreement.failed(now) } else { BTreeSet::new() };
+        // Members that no longer apply the log cannot hold leases, so they fail without a vote.
         failed.extend(self.progress.stalled.iter().map(|id| Subject::Node(*id)));
         failed
     }

@@ -154,6 +154,7 @@ pub(crate) struct Core {
     links: Arc<RaftLinks>,
     /// Addresses of existing members.
     seeds: Vec<String>,
+    /// Whether this node creates the cluster instead of joining one.
     bootstrap: bool,
     /// Seeds the choice of anti-entropy peers.
     nonce: u64,
@@ -335,6 +336,8 @@ impl Member {
             drop(server);
             // On failure, the fatal handler has already been called.
             let _ = inner.replication.close().await;
+
+            // Consensus is shared, and stops only with the default tenant's member.
             if inner.tenant.is_some() {
                 return Ok(());
             }
@@ -368,6 +371,8 @@ impl Inner {
     fn has_quorum(&self, status: &consensus::RaftStatus) -> bool {
         match status.role {
             consensus::RaftRole::Leader => {
+                // A leader that is cut off keeps its role, so it also needs a recent
+                // acknowledgment.
                 let max_age_ms = COMMIT_TIMEOUT.as_millis() as u64 / 2;
                 status.quorum_ack_age_ms.is_none_or(|age_ms| age_ms < max_age_ms)
             }

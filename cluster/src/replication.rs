@@ -224,6 +224,7 @@ pub struct Replication {
     peer_time: Mutex<PeerTime>,
     /// The origin of the monotonic clock.
     started: Instant,
+    /// Limits the number of anti-entropy rounds that repair differences at the same time.
     repairs: Semaphore,
     retention: Duration,
     sync_interval: (Duration, Duration),
@@ -254,6 +255,7 @@ impl Replication {
             observer,
         } = storage;
 
+        // New stamps must lie above the garbage collection floor, regardless of the wall clock.
         let mut clock = HybridClock::new(replica, last);
         if let Some(floor) = state.floor() {
             clock.advance_past(floor);

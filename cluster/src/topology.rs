@@ -1,4 +1,7 @@
 //! A node's view of its peers, of the sites, and of the owners of workloads.
+//!
+//! A *site* is a set of logs that one node analyzes together, and a *division* takes some of its
+//! networks. A *workload* is a unit of ownership: a site, or a group of entity shards.
 
 use crate::coordinator::{MeasuredLoad, Ownership};
 use crate::member::{ControlLogReader, LocalNode, Member};
@@ -56,7 +59,7 @@ pub trait ClusterView: Send + Sync {
     fn owner(&self, shard: usize) -> Option<Owner>;
 
     /// Returns the owner of every shard. All shards of a workload get the same owner, even if it
-    /// moves during the call, because a ledger entry covers the whole workload.
+    /// moves during the call, because processed input is recorded per workload, not per shard.
     fn owners(&self) -> Vec<Option<Owner>> {
         let mut workloads: BTreeMap<u32, Owner> = BTreeMap::new();
         let mut first_seen =
@@ -167,6 +170,7 @@ impl MemberClusterView {
     fn site_route(&self, log: &ControlLog, number: u32, site: &Site) -> Option<SiteRoute> {
         let Workload { home, owner, .. } = log.workloads().all().get(&number)?;
         let owner = owner.and_then(|id| Some((id, log.nodes().members().get(&id)?)));
+        // No events go to an owner in a region that the site forbids.
         let owner = owner.filter(|(_, node)| {
             node.region == *home || site.settings.failover.allows(&node.region)
         });
@@ -252,6 +256,7 @@ impl ClusterView for MemberClusterView {
 
     fn analysis_epochs(&self) -> BTreeMap<u32, u64> {
         let mut epochs = self.ownership.analysis_epochs();
+        // With sites, the other workloads receive no events.
         self.view.read(|log| {
             if log.supports(Feature::Sites) {
                 epochs.retain(|workload, _| log.sites().all().contains_key(workload));
@@ -287,6 +292,7 @@ impl ClusterView for MemberClusterView {
     }
 
     fn report_checkpoint_age(&self, age: Option<Duration>) {
+        // All tenants share `ownership`, whose checkpoint ages are those of the default tenant.
         if self.view.tenant().is_none() {
             self.ownership.record_replica_age(age);
         }

@@ -63,7 +63,8 @@ impl TraceContext {
         })
     }
 
-    /// Parses a `traceparent`. Later versions may append fields, which are ignored.
+    /// Parses a `traceparent`, such as `00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01`.
+    /// Later versions may append fields, which are ignored. IDs of all zeros are invalid.
     pub fn parse(text: &[u8]) -> Option<Self> {
         let mut fields = std::str::from_utf8(text).ok()?.split('-');
         let version = parse_hex(fields.next()?, 2)?;
@@ -103,6 +104,7 @@ impl TraceContext {
         let trace = TraceId::from_bytes(self.trace);
         let span = SpanId::from_bytes(self.span);
         let flags = TraceFlags::default().with_sampled(self.is_sampled);
+        // `true` marks the span as remote.
         SpanContext::new(trace, span, flags, true, TraceState::default())
     }
 }

@@ -71,6 +71,8 @@ impl ElectionState {
             return Some(started);
         }
 
+        // The other voters refuse to vote until the leader's lease has run out. After that, the
+        // candidates are spaced evenly over the range of election timeouts.
         let since = self.last_contact.unwrap_or(started);
         let had_leader = self.had_leader && self.last_contact.is_some();
         let lease = if had_leader { profile.election_max } else { Duration::ZERO };
@@ -98,6 +100,7 @@ pub(super) async fn run(
 
         let now = Instant::now();
         let next_check = match election.due_at(started, &profile, tries) {
+            // A node that is recovering from a backup may not run yet.
             _ if participation.get() < Participation::Full => now + profile.heartbeat,
             // If a leader or learner changes its role now, no election is due before this.
             None => now + profile.election_min,

@@ -20,6 +20,7 @@ impl Consensus {
     pub fn add_learner(&self, id: NodeId, address: String) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             let node = BasicNode { addr: address };
+            // `true` waits for the learner to catch up.
             self.raft.add_learner(id, node, true).await.map(|_| ()).map_err(members_error)
         })
     }
@@ -27,6 +28,7 @@ impl Consensus {
     /// Replaces the voter set with existing members. Former voters remain as learners. Leader only.
     pub fn change_voters(&self, voters: BTreeSet<NodeId>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
+            // `true` retains the former voters as learners.
             self.raft.change_membership(voters, true).await.map(|_| ()).map_err(members_error)
         })
     }

@@ -97,6 +97,8 @@ impl RaftHandler {
         let decoded = codec::decode::<RaftRequest>(VERSION, request).ok();
         let call = decoded.filter(|call| call.is_supported_at(self.level));
 
+        // Only a bad request from the leader sets the flag, and only decoded entries clear it.
+        // Empty heartbeats always decode, so they prove nothing.
         match &call {
             None if self.raft.metrics().borrow().current_leader == Some(from) => {
                 self.is_rejecting.store(true, Ordering::Relaxed);
@@ -260,6 +262,8 @@ impl RaftNetwork<Types> for PeerClient {
         let committed = rpc.leader_commit;
         rpc.leader_commit = self.durable.cap(committed);
 
+        // A heartbeat whose response is known is answered at once and sent in the background, so
+        // that the next entry need not wait a round trip for it.
         if self.heartbeats.can_predict(&rpc, now) {
             let channel = self.channel.clone();
             let durable = self.durable.clone();

@@ -112,7 +112,9 @@ pub struct Consensus {
     proposer: JoinHandle<()>,
     checkpoints: JoinHandle<()>,
     elections: JoinHandle<()>,
+    /// Below `Full` only while the node recovers from a backup.
     participation: SharedParticipation,
+    /// Whether that recovery waits for unreachable voters.
     missing_voters: MissingVoters,
     level: FeatureLevel,
     closing: CloseSignal,
@@ -200,7 +202,9 @@ impl Consensus {
     /// valid.
     pub fn fence_term(&self, term: u64) -> BoxFuture<'_, bool> {
         Box::pin(async move {
-            // Vote for a fictitious candidate with the greatest possible id and log.
+            // Vote for a fictitious candidate with the greatest possible id and log. openraft
+            // orders a term's votes by id, so this one outranks that of every real leader of the
+            // term.
             let max = u64::MAX;
             let last_log_id = Some(LogId::new(CommittedLeaderId::new(max, max), max));
             let vote = VoteRequest { vote: Vote::new(term, max), last_log_id };
@@ -241,6 +245,7 @@ impl Consensus {
     ) -> BoxFuture<'static, Result<CommandReply, Error>> {
         let proposals = self.proposals.clone();
         Box::pin(async move {
+            // The request is encoded only to measure it, so the format number does not matter.
             let encoded = domain::codec::encode(0, &request).map_err(store::Error::from)?;
             let bytes = encoded.len();
             if bytes > MAX_REQUEST_BYTES {
@@ -364,7 +369,8 @@ impl Consensus {
         }
     }
 
-    /// Waits until this node leads although its demotion is committed, or until it no longer does.
+    /// Waits until this node is a demoted leader or, if `wanted` is false, until it is not. A
+    /// demoted leader still leads although its removal from the voters has been applied.
     pub fn wait_for_demoted_leader(&self, wanted: bool) -> BoxFuture<'static, Result<(), Error>> {
         let mut metrics = self.raft.metrics();
         Box::pin(async move {

@@ -49,6 +49,7 @@ pub(super) async fn run(
         if senders.is_empty() {
             continue;
         }
+        // `ff` is "fire and forget": this returns a receiver without waiting for the commit.
         match raft.client_write_ff(batch).await {
             Ok(receiver) => {
                 in_flight.spawn(forward_replies(receiver, senders));

@@ -119,7 +119,8 @@ pub struct ConsensusStorage {
     pub(super) level: FeatureLevel,
 }
 
-/// A signal that all files are closed.
+/// A signal that all files are closed. Nothing is ever sent: the channel closes when the last
+/// `OpenGuard` is dropped.
 pub(super) struct CloseSignal(mpsc::Receiver<()>);
 
 /// A guard held for each open file.
@@ -141,6 +142,7 @@ impl ConsensusStorage {
         let (alive, closed) = mpsc::channel(1);
         let log = log_disk::LogDisk::open(&dir.join("raft.redb"), alive.clone())?;
 
+        // A database that records a generation has had a journal, which holds its latest writes.
         let journal_path = dir.join("raft.journal");
         if log.journal_generation()?.is_some() && !journal_path.exists() {
             return Err(store::Error::Corrupt {

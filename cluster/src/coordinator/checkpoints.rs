@@ -26,6 +26,7 @@ pub(super) struct CheckpointTimes {
 impl Ownership {
     /// Records the stalest replica's age among this node's workloads; `None` if one has none.
     pub fn record_replica_age(&self, age: Option<Duration>) {
+        // Store a point in time, so that the reported age keeps growing until the next call.
         let now = self.0.clock.now();
         lock(&self.0.checkpoint_times).sent = age.map(|age| now.saturating_sub(age));
     }

@@ -19,8 +19,8 @@ pub const PLAN_INTERVAL: Duration = Duration::from_millis(500);
 /// retries within one lease fit in the list of pending renewals.
 pub const LEASE_RETRY_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Homes are assigned only after no node was admitted for this long, so that a cluster is laid out
-/// once during bootstrap.
+/// Home regions are assigned only after no node was admitted for this long, so that a cluster is
+/// laid out once during bootstrap. Failure votes count once a quorum has been healthy for as long.
 pub const QUIET_PERIOD: Duration = Duration::from_secs(2);
 
 /// Failback waits until no node of the region has returned for this long. Machines that start
@@ -56,6 +56,7 @@ pub const DEFAULT_CORE_CAPACITY: u64 = 20_000;
 /// The heartbeats from which a round-trip time is taken: those of ten seconds.
 pub const ROUND_TRIP_SAMPLES: usize = 20;
 
-/// The time for which a refused heartbeat keeps a node from detaching. It spans several heartbeats
-/// and the transport's longest delay between connection attempts.
+/// The time for which a refused heartbeat keeps a node from detaching, that is, from analyzing its
+/// sites without leases. It spans several heartbeats and the transport's longest delay between
+/// connection attempts.
 pub const REJECTION_MEMORY: Duration = Duration::from_secs(30);

@@ -35,6 +35,7 @@ pub(super) struct LoadReports {
 }
 
 impl LoadReports {
+    /// Stores a peer's report, unless it lists more workloads or nodes than can exist.
     pub fn record(&mut self, from: u64, report: LoadReport) {
         if report.load.rates.len() <= MAX_WORKLOADS && report.round_trips.len() <= MAX_NODES {
             self.by_node.insert(from, report);
@@ -78,7 +79,8 @@ impl LoadReports {
         total.checked_div(per_core.len() as u64).unwrap_or(DEFAULT_CORE_CAPACITY)
     }
 
-    /// Returns a site's events per second. After a move, both owners saw part of the last minute.
+    /// Returns a site's events per second, summed over the nodes for which `is_counted` holds.
+    /// Rates cover the last minute, so after a move the old and the new owner each report a part.
     pub fn rate(&self, workload: u32, is_counted: impl Fn(u64) -> bool) -> u64 {
         let reports = self.by_node.iter().filter(|(node, _)| is_counted(**node));
         reports.filter_map(|(_, report)| report.load.rates.get(&workload)).sum()

@@ -92,6 +92,7 @@ impl Ownership {
     }
 
     fn can_act(&self, entry: &LeaseEntry, now: Duration) -> bool {
+        // A mutant is a deliberate bug for testing the simulations, and is off in production.
         entry.lease.can_act(now) || (is_live(Mutant::DetachedNodeResponds) && self.is_detached())
     }
 
@@ -110,7 +111,7 @@ impl Ownership {
         self.0.is_detached.load(Ordering::Relaxed)
     }
 
-    /// Returns whether that changed the state.
+    /// Sets whether this node is detached, and returns whether that is a change.
     pub(crate) fn set_detached(&self, is_detached: bool) -> bool {
         self.0.is_detached.swap(is_detached, Ordering::Relaxed) != is_detached
     }
@@ -228,13 +229,14 @@ impl Ownership {
         let mut renewals = Vec::new();
         for entry in leases.values_mut() {
             if entry.needs_renewal(now) && renewals.len() < MAX_WORKLOADS {
-                // Usually either all or none are due.
+                // Usually either all or none are due, so the first allocates room for all.
                 renewals.reserve_exact(max_renewals - renewals.len());
                 entry.last_request = Some(now);
                 renewals.extend(entry.lease.renew(now));
             }
         }
 
+        // A node without leases sends no renewals, so it is not waiting for a response.
         let mut unanswered_since = lock(&self.0.unanswered_since);
         if leases.is_empty() {
             *unanswered_since = None;

@@ -18,8 +18,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 impl Coordinator {
-    /// Returns the commands of the most urgent kind only; the rest is replanned afterwards. Set
-    /// `confirmed` if a quorum has confirmed the leadership and `log` is up to date.
+    /// Returns the commands of the most urgent kind only: failover, then layout, then balancing.
+    /// The rest is replanned afterwards.
+    ///
+    /// Set `confirmed` if a quorum has confirmed the leadership and `log` is up to date. An
+    /// unconfirmed call only checks whether there is work, and its commands are not proposed.
     pub fn next_commands(
         &mut self,
         now: Duration,
@@ -39,6 +42,7 @@ impl Coordinator {
             return urgent;
         }
 
+        // Wait while nodes are still joining, so that a new cluster is laid out only once.
         if now.saturating_sub(self.admitted_changed_at) < QUIET_PERIOD {
             return Vec::new();
         }
@@ -53,10 +57,14 @@ impl Coordinator {
             return layout;
         }
 
+        // A workload last moved when its current epoch was first seen. With the default latencies,
+        // only its home region counts as near.
         let moved = self.epochs_seen.iter().map(|(number, (_, at))| (*number, *at)).collect();
         let mut moves =
             balancer::plan_round(log, &conditions, &RegionLatency::default(), &moved, now).moves;
         moves.extend(site_placement::balance(log, &sites, &moved, now));
+
+        // An unconfirmed call that finds moves leaves the round due, for the confirmed one.
         if confirmed || moves.is_empty() {
             self.last_balanced = now;
             for step in &moves {
@@ -118,7 +126,8 @@ impl Coordinator {
         plan
     }
 
-    /// Replaces the nominal loads and capacities of the shared workloads with measured ones.
+    /// Returns the conditions for placing sites. Unlike the `shared` workloads, which have nominal
+    /// loads and capacities, sites are placed by measured ones.
     fn site_conditions(&self, log: &ControlLog, shared: &ClusterConditions) -> ClusterConditions {
         // The last report of a dead owner predicts the load on its successor.
         let rate = |site: &u32| {

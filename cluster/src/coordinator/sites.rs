@@ -92,6 +92,7 @@ impl Coordinator {
         // The findings of a node that was removed or barred would never reach the cluster.
         let is_rejected = self.rejected_at.is_some_and(|at| now < at + REJECTION_MEMORY);
 
+        // A directive means that an operator has drained, failed over or isolated the region.
         log.supports(Feature::Sites)
             && 2 * alive > local.count()
             && !is_rejected
@@ -105,6 +106,7 @@ impl Coordinator {
             Subject::Region(_) => false,
         };
         let voters = self.agreement.voters();
+        // `max(1)` makes this false while no voters are known.
         2 * voters.iter().filter(is_dead).count() >= voters.len().max(1)
     }
 

@@ -24,6 +24,7 @@ impl WorkloadOwner {
 /// The mapping from shards to workloads to owners.
 #[derive(Default)]
 pub(super) struct RoutingTable {
+    /// The workload of each shard.
     pub shards: BTreeMap<u32, u32>,
     workloads: BTreeSet<u32>,
     /// The owner of each owned workload.

@@ -46,7 +46,8 @@ impl Inner {
     }
 }
 
-/// Splits a change into its leading name and the details.
+/// Splits a change, such as `Promote make node eu-2 a voter`, into its leading name and the
+/// details. The name gets at most half of an entry, which leaves room for the details.
 fn split(change: &str) -> (&str, &str) {
     let end = change.find(|c: char| !c.is_alphanumeric()).unwrap_or(change.len());
     let end = change.floor_char_boundary(end.min(MAX_AUDIT_ENTRY_BYTES / 2));

@@ -48,11 +48,13 @@ pub(super) struct CoordinationState {
     ownership: Ownership,
     fence: SharedFence,
     requests: mpsc::Sender<CoordinatorMessage>,
+    /// The receiving end of `requests`. The running coordinator holds this lock.
     queue: Arc<tokio::sync::Mutex<mpsc::Receiver<CoordinatorMessage>>>,
     /// The nodes whose removal is in progress here.
     leaving: Mutex<BTreeSet<u64>>,
     /// Wakes the leader's planning loop.
     replan: Notify,
+    /// The latest measurements of each tenant other than the default one.
     tenant_loads: Mutex<BTreeMap<Text, MeasuredLoad>>,
 }
 
@@ -161,7 +163,7 @@ impl Inner {
         let mut view =
             self.with_tenant_log(|log| lock(&state.coordinator).sites_view(log, &state.ownership));
         if self.tenant.is_some() {
-            // The load is that of all tenants.
+            // The rates include the events of all tenants, so they are hidden from a single one.
             for site in view.sites.values_mut() {
                 site.rate = 0;
             }
@@ -193,7 +195,8 @@ impl Inner {
             for (site, rate) in &other.rates {
                 *load.rates.entry(*site).or_default() += rate;
             }
-            // Each tenant ascribes all CPU time to its own events, and so underestimates.
+            // Each tenant ascribes all CPU time to its own events, and so underestimates the node's
+            // capacity. The highest estimate is therefore the closest.
             load.capacity = load.capacity.max(other.capacity);
         }
 

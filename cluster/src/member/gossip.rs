@@ -51,7 +51,8 @@ pub(super) async fn run(inner: Arc<Inner>) {
     }
 }
 
-/// Periodically raises the garbage collection floor while this node leads.
+/// Periodically raises the garbage collection floor while this node leads. Findings that were
+/// closed before the floor are removed.
 async fn run_gc(inner: &Inner) {
     let consensus = &inner.consensus;
     let replication = &inner.replication;
@@ -68,7 +69,8 @@ async fn run_gc(inner: &Inner) {
             continue;
         }
 
-        // The leader must apply the latest floor before it lists the away members for the next.
+        // A floor lists the absent members that collection does not wait for, and builds on the
+        // previous floor. The command is therefore computed again from the up-to-date log.
         if consensus.read_linearizable(ROUND_TIMEOUT, |_| ()).await.is_err() {
             continue;
         }

@@ -26,6 +26,7 @@ impl RequestHandler for Inner {
         request: Vec<u8>,
     ) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
+            // The default tenant's member receives all requests, and passes on those of the others.
             if caller.tenant != self.tenant && !is_live(Mutant::TenantIgnored) {
                 // The authorizer has just found the tenant, so this fails only upon its removal.
                 let member = caller.tenant.as_ref().and_then(|name| self.tenant_member(name));
@@ -184,7 +185,7 @@ fn joining_node(
 
 impl Inner {
     /// Responds before the client's silence timeout drops the connection. Operators receive
-    /// keepalives, so a service may take longer for them.
+    /// keepalives, so a service may take longer for them. They are the callers without a region.
     async fn control_in_time(&self, caller: &Caller, request: ControlRequest) -> ControlResponse {
         let limit = match &request {
             ControlRequest::Call { service, .. } if caller.region().is_none() => {
@@ -251,7 +252,7 @@ impl Inner {
         if let Some((operator, change)) = caller.operator().zip(handled.change) {
             let outcome = result.as_ref().err().map_or("done", String::as_str);
             let is_audited = self.audit(operator, &change, outcome).await;
-            // Unlike a change, an export can still be withheld.
+            // A change has already happened, but an export that cannot be audited can be withheld.
             if !is_audited && handled.is_export {
                 return Err(HandlerError::Refused("exports need a quorum, to be audited".into()));
             }
@@ -275,7 +276,7 @@ impl Inner {
         if peer_kind == PeerKind::UnknownNode && !is_join_request(request) {
             return Err(format!("{} is not a cluster member", caller.identity));
         }
-        // It carries a whole finding, which is merged into the replicated state.
+        // This request carries a whole finding, which is merged into the replicated state.
         if peer_kind == PeerKind::Operator
             && matches!(request, ControlRequest::TriageIfUnchanged { .. })
         {
@@ -378,7 +379,7 @@ impl Inner {
         ControlResponse::PlacementStatus(Box::new(self.placement_status()))
     }
 
-    /// Serves a service call in the legacy encoding, which nests it in a rollout request.
+    /// Serves a service call from an older release, which nests it in a call of the model service.
     async fn call_nested(
         &self,
         caller: &Caller,
@@ -446,6 +447,7 @@ impl Inner {
         if let Some(name) = caller.operator() {
             permissions::attribute(&mut request.command, name);
         }
+        // A tenant's command may change only that tenant's log.
         request.command = self.confine(request.command);
 
         if let Command::RaiseFeatureLevel(_) = request.command {
@@ -460,7 +462,7 @@ impl Inner {
 
         request.command = self.with_revocation(request.command);
         match self.propose(request).await? {
-            // As text, which older nodes and command lines can decode.
+            // Older nodes and command lines cannot decode this variant, so it is sent as text.
             CommandReply::Rejected(rejection @ Rejection::Unsupported(_)) => Err(rejection.into()),
             reply => Ok(reply),
         }
@@ -554,6 +556,7 @@ impl Inner {
     }
 
     async fn on_join_request(&self, node: LocalNode) -> Result<ControlResponse, HandlerError> {
+        // Followers also note a changed address, because they may need it to elect a leader.
         self.links.follow_move(&node).await;
         if self.consensus.leader_term().is_none() {
             return Ok(self.redirect());
@@ -574,7 +577,7 @@ impl Inner {
         let id = node.id;
         let region = Text::from(&node.region);
 
-        // Also before the first command, so that an old node's retries do not fill the log.
+        // Check before the first command too, so that an old node's retries do not fill the log.
         self.check_level(&node, level)?;
         self.commit(Command::AddRegion { region: region.clone() }).await?;
         // A raise of the level that was still in flight is applied by now.
@@ -592,6 +595,7 @@ impl Inner {
             self.consensus.add_learner(id, node.address).await?;
         }
 
+        // Joint consensus is left over from an interrupted change, which this completes.
         let mut voters = self.consensus.status().voters;
         let changed = voters.insert(id) || self.consensus.is_in_joint_consensus();
         if node.is_voter && changed {
@@ -647,6 +651,7 @@ impl Inner {
             return Err(HandlerError::HandingOver);
         }
 
+        // The guard keeps workloads from returning to the node until it is removed.
         let _drained = self.drain(id).await;
         let _guard = self.membership_lock.lock().await;
         self.commit(Command::RemoveNode { node: id }).await?;

@@ -13,6 +13,7 @@ const JOIN_RETRY_DELAY: Duration = Duration::from_secs(1);
 
 /// Runs until consensus stops.
 pub(super) async fn run(inner: Arc<Inner>) {
+    // These two never complete, because that would end the `select!` and its other branches.
     let joining = async {
         // Run both at once: the leader cannot reach a moved node until it announces its address.
         tokio::join!(recovery::catch_up(&inner), join_cluster(&inner));
@@ -66,6 +67,7 @@ pub(super) async fn join_cluster(inner: &Inner) {
         let call = control::call_leader(&inner.transport, &addresses, &request, COMMIT_TIMEOUT);
         let failure = match call.await {
             Ok(ControlResponse::Refused(reason) | ControlResponse::Unknown(reason)) => reason,
+            // Success. The loop ends once this node has applied its admission.
             Ok(_) => String::new(),
             Err(error) => error.to_string(),
         };
@@ -78,7 +80,7 @@ pub(super) async fn join_cluster(inner: &Inner) {
 }
 
 /// Warns if a peer uses another Raft timing profile, which would make elections start too early or
-/// too late. Older releases reject this request.
+/// too late. The first peer that reports its profile suffices; older releases reject the request.
 async fn compare_profiles(inner: &Inner) {
     let ours = inner.profile.name();
     let request = ControlRequest::CompareTimingProfile(ours.to_owned());

@@ -91,6 +91,8 @@ impl RaftLinks {
         lock(&self.routes).get(&id).map(|route| route.address.clone())
     }
 
+    /// Updates the routes from the log. A route stays while the member's incarnation is the same,
+    /// so that the log's outdated address does not overwrite one from `follow_move`.
     fn update_routes(&self, log: &ControlLog) {
         let members = log.nodes().members();
         let mut routes = lock(&self.routes);

@@ -38,6 +38,7 @@ struct SurveyedMember {
 impl Survey {
     /// Returns the lowest level, if all members answered.
     fn lowest(&self) -> Option<FeatureLevel> {
+        // `None` sorts first, so a single missing answer makes it the minimum.
         self.members.values().map(|member| member.level).min().flatten()
     }
 
@@ -135,7 +136,7 @@ impl Inner {
         let recorded = self.cluster_level().max(FeatureLevel::LEGACY);
         let Some(level) = survey.lowest().filter(|level| *level > recorded) else { return Ok(()) };
 
-        // No node is admitted between the check and the entry.
+        // The lock keeps nodes from being admitted between the check and the entry.
         let _guard = self.membership_lock.lock().await;
         let check = |log: &ControlLog| survey.is_current(log) && log.level() < level;
         let (_, is_due) = self.consensus.read_linearizable(COMMIT_TIMEOUT, check).await?;
@@ -178,14 +179,15 @@ impl Inner {
         }
 
         self.raise_level(&survey).await?;
+        // Levels up to `LEGACY` are never recorded, so for their features the survey suffices.
         if feature.level() <= FeatureLevel::LEGACY || self.supports(feature) {
             return Ok(None);
         }
-        // The members changed during the survey.
+        // The members changed during the survey. This error makes the caller retry.
         Err(Error::NotLeader { leader: None, address: None })
     }
 
-    /// Checks the members in place of a leader whose release does not.
+    /// Checks the members on this follower if the leader's release is too old to check them itself.
     async fn check_feature_for_leader(&self, leader: u64, feature: Feature) -> Option<Rejection> {
         let survey = self.survey().await;
         let leader_level = survey.members.get(&leader)?.level?;

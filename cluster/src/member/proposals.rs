@@ -32,13 +32,15 @@ impl Inner {
         CommandRequest { client, sequence, command: self.confine(command) }
     }
 
-    /// Returns whether `reply` shows that this client was evicted, and if so switches to a new one.
-    /// Eviction is routine, because each operator command is a separate client.
+    /// Returns whether `reply` shows that the control log has evicted this client from its bounded
+    /// reply cache, and if so switches to a new one. Eviction is routine, because each operator
+    /// command is a separate client.
     pub(super) fn renew_if_evicted(&self, reply: &CommandReply) -> bool {
         let CommandReply::Rejected(Rejection::ClientEvicted(evicted)) = reply else {
             return false;
         };
 
+        // A concurrent proposal may have switched already.
         let mut client = lock(&self.proposer.client);
         if *client == *evicted {
             *client = self.consensus.client(mix64(evicted.nonce));
@@ -73,7 +75,8 @@ impl Inner {
         &self,
         request: CommandRequest,
     ) -> Result<CommandReply, consensus::Error> {
-        // A paused leader cannot commit. Refusing lets a forwarding peer retry with the next one.
+        // While its Raft traffic is paused, a leader cannot commit unless it is the only voter.
+        // Refusing lets a forwarding peer retry with the next leader.
         if self.links.is_paused() && self.consensus.status().voters.len() > 1 {
             return Err(consensus::Error::NotLeader { leader: None, address: None });
         }

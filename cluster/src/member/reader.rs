@@ -26,6 +26,7 @@ impl ControlLogReader {
     }
 
     /// Authenticates a session or API key for this tenant; see [`ControlLog::authenticate_in`].
+    /// Returns `None` after shutdown, and `Some(None)` for an invalid token.
     pub fn authenticate(
         &self,
         id: &TokenId,

@@ -65,13 +65,15 @@ pub(super) async fn catch_up(inner: &Inner) {
         let has_new_leader = fenced_term.is_some_and(|term| consensus.applied_term() > term);
         let (others, errors) = survey(inner).await;
         let seen = match quorum(&inner.status(false), &others) {
+            // The operator has declared the missing voters lost, so the reachable ones are all.
             Quorum::Missing { term } if consensus.missing_voters() == MissingVoters::Lost => {
                 Quorum::All { term, first: true }
             }
             seen => seen,
         };
 
-        // Fence only once. Recovery then waits for a leader of a later term.
+        // Fencing rejects all leaders up to `term`, which forces an election. It happens only once,
+        // and recovery then waits for a leader of a later term.
         if fenced_term.is_none()
             && let Quorum::Without { term, .. } | Quorum::All { term, .. } = seen
             && consensus.fence_term(term).await

@@ -68,7 +68,8 @@ impl Member {
                         () = running => return,
                     }
                 }
-                // The member is shutting down. Wait for the supervisor to stop too.
+                // The member is shutting down. Returning would count as a failure of the loop, so
+                // wait for the supervisor to stop too.
                 pending().await
             })
         });

@@ -58,7 +58,9 @@ impl ControlLogReader {
         inner.consensus.with_log(|log| Some(f(&log.tenants().all().get(name)?.settings)))
     }
 
-    /// See [`ControlLog::is_disabled_in`]. It is `false` in the default tenant.
+    /// Returns whether an SSO user is locked out of this tenant; see
+    /// [`ControlLog::is_disabled_in`]. It is `false` in the default tenant, and fails closed after
+    /// shutdown.
     pub fn is_disabled_for_tenant(&self, user: &str) -> bool {
         let Some(inner) = self.0.upgrade() else { return true };
         let is_disabled = |tenant| inner.consensus.with_log(|log| log.is_disabled_in(tenant, user));

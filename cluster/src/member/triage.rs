@@ -14,6 +14,7 @@ impl Inner {
         seen: Box<ReplicatedFinding>,
         update: Box<TriageUpdate>,
     ) -> Result<ControlResponse, HandlerError> {
+        // The empty read only confirms that this node leads, or else names the leader.
         let leader = match self.consensus.read_linearizable(COMMIT_TIMEOUT, |_| ()).await {
             Ok(_) => return self.compare_and_triage(*seen, &update).await,
             Err(Error::NotLeader { address: Some(leader), .. }) => leader,
@@ -28,7 +29,7 @@ impl Inner {
                 let _ = self.replication.merge(vec![(*record).clone()]).await;
                 ControlResponse::Finding(record)
             }
-            // A leader of an older release: the condition holds at this node only.
+            // The leader's release lacks this request, so the condition is only checked locally.
             Ok(response) if response.is_undecodable() => {
                 self.compare_and_triage(*seen, &update).await?
             }

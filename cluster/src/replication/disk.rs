@@ -1,5 +1,8 @@
 //! `threats.redb`: the records by id, the tombstones, and the peers' acknowledgments. Every commit
 //! is durable before it is acknowledged.
+//!
+//! Values are *sealed*: encoded with a checksum that also covers their key. A record's *sequence
+//! number* is the position of its last change on this node, which peers acknowledge.
 
 use super::limits::CACHE_BYTES;
 use coordination::clock::Stamp;

@@ -1,4 +1,5 @@
-//! Applies erasures to the replicated findings and their filings.
+//! Applies erasures, the orders to delete a subject's personal data, to the replicated findings and
+//! their filings (the names by which they are grouped and searched).
 
 use super::{Error, Replication};
 use domain::{FindingId, lock};
@@ -17,8 +18,8 @@ impl Replication {
         Arc::clone(lock(&self.shared).state.erasures())
     }
 
-    /// Returns how many findings erasures have changed since the start. Caches must then be
-    /// dropped.
+    /// Returns how many findings erasures have changed since the start. When it rises, callers must
+    /// drop their cached findings.
     pub fn erased(&self) -> u64 {
         self.counters.erased.load(Ordering::Relaxed)
     }
@@ -26,7 +27,8 @@ impl Replication {
     /// Applies the filter to all that is stored, and returns the number of findings that changed.
     pub async fn erase(&self) -> Result<usize, Error> {
         let mut changed = 0;
-        // In parts, because ingestion needs the same locks.
+        // Work through the IDs by their first byte, and release the locks in between, because
+        // ingestion needs them too.
         for part in 0..=u8::MAX {
             let from = u128::from(part) << (u128::BITS - u8::BITS);
             let to = from | (u128::MAX >> u8::BITS);

@@ -34,7 +34,8 @@ pub(super) async fn run(replication: Arc<Replication>, seed: u64) {
         while tasks.try_join_next().is_some() {}
 
         let view = replication.cluster_view();
-        // A disk failure stops the node through the fatal handler.
+        // Persist the removals of a new garbage collection floor. A disk failure stops the node
+        // through the fatal handler.
         if replication.apply_floor(&view) && replication.writer.flush().await.is_err() {
             return;
         }
@@ -157,10 +158,13 @@ impl Replication {
         floor: Option<Timestamp>,
         message: SyncMessage,
     ) -> Result<SyncReply, Error> {
+        // The reply carries the raw clock, from which peers compute the cluster's median. Merging
+        // uses the time as bounded by that median.
         let wall = (self.wall)();
         let now = self.time();
         let outcome = {
             let mut shared = lock(&self.shared);
+            // Replicas that have collected up to different floors cannot be compared.
             if floor != shared.state.floor() {
                 return Err(Error::FloorMismatch);
             }

@@ -61,7 +61,8 @@ impl Replication {
         self.peers().get(&caller.node).is_some_and(|peer| peer.name == *name)
     }
 
-    /// Merges a peer's records, and responds once they are durable.
+    /// Merges a peer's records, and responds once they are durable. Both nodes must have the same
+    /// `floor`, the time up to which they have removed closed findings.
     async fn merge_pushed(
         &self,
         floor: Option<Timestamp>,

@@ -1,4 +1,5 @@
-//! Queries over the replicated findings.
+//! Queries over the replicated findings. They scan one *partition* at a time: the IDs that have the
+//! same first byte.
 
 use super::Replication;
 use super::limits::{MAX_PAGE_BYTES, MAX_PAGE_RECORDS};
@@ -113,6 +114,7 @@ impl PageBuilder {
         let mut records = Vec::new();
         let mut bytes = 0;
         for record in self.best.into_values() {
+            // A record whose size is unknown counts as a whole page.
             bytes += record.encode().map_or(MAX_PAGE_BYTES, |encoded| encoded.len());
             if bytes > MAX_PAGE_BYTES && !records.is_empty() {
                 break;

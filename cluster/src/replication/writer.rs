@@ -22,7 +22,8 @@ pub(super) enum Job {
 /// A handle that persists the replica's changes.
 pub(super) enum ReplicaWriter {
     Thread(mpsc::Sender<Job>),
-    /// Commits on the caller's task after a simulated delay, for concurrent callers too.
+    /// Commits on the caller's task after a simulated delay, including the changes of concurrent
+    /// callers. The committer is `None` after closing or a failure.
     Inline(Mutex<Option<Committer>>, SimulatedLatency),
 }
 

@@ -14,7 +14,8 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout_at};
 
 impl Replication {
-    /// Returns how often a record made here joined an overflow finding since the start.
+    /// Returns how many local records have exceeded their quota since the start, and were merged
+    /// into a shared overflow finding instead.
     pub fn overflowed(&self) -> u64 {
         lock(&self.shared).state.overflowed()
     }
@@ -147,6 +148,7 @@ impl Replication {
         update: &'a TriageUpdate,
     ) -> BoxFuture<'a, Result<ReplicatedFinding, Error>> {
         Box::pin(async move {
+            // The stamp must lie above the latest garbage collection floor, so apply that first.
             self.apply_floor(&self.cluster_view());
             let now = self.time();
             let record = {
@@ -170,6 +172,7 @@ pub fn split_batches(records: &[ReplicatedFinding]) -> Vec<&[ReplicatedFinding]>
     let mut start = 0;
     let mut bytes = 0;
     for (index, record) in records.iter().enumerate() {
+        // A record whose size is unknown gets a batch of its own.
         let size = record.encode().map_or(MAX_PUSH_BYTES, |encoded| encoded.len());
         let is_full = bytes + size > MAX_PUSH_BYTES || index - start == MAX_PUSH_RECORDS;
         if index > start && is_full {

@@ -1,7 +1,8 @@
 //! The envelopes of releases below feature level 3, for rolling upgrades and older command lines.
 //!
 //! Those releases have one control request for the service `actors` and one for `models`. Three
-//! further services travel inside the latter, behind a head that is only an enum tag.
+//! further services travel inside the latter, in a frame whose header is only an enum tag. A tag is
+//! the position of a variant in the request and response enums of those releases.
 
 use super::Error;
 use crate::control::{ControlRequest, ControlResponse};

@@ -55,6 +55,7 @@ impl Registry {
 /// The result of a call, and its text for the audit log if it is a change.
 pub(crate) struct Handled {
     pub change: Option<String>,
+    /// Whether the response must be withheld unless its audit entry is committed.
     pub is_export: bool,
     pub result: Result<Vec<u8>, Error>,
 }
@@ -74,6 +75,7 @@ impl<S: Service> Handler for S {
     fn call<'a>(self: Arc<Self>, caller: &'a Caller, body: &'a [u8]) -> BoxFuture<'a, Handled> {
         Box::pin(async move {
             let request = S::Request::decode(body);
+            // Describe the request before authorizing it, so that denied changes are audited too.
             let change = request.as_ref().ok().and_then(S::audit);
             let is_export = request.as_ref().is_ok_and(S::is_export);
 

@@ -43,6 +43,7 @@ fn subject(cluster: &str) -> DistinguishedName {
 fn authority_params(cluster: &str, now: SystemTime) -> CertificateParams {
     let mut params = CertificateParams::default();
     params.distinguished_name = subject(cluster);
+    // A path length of 0 forbids intermediate authorities.
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     params.not_before = (now - BACKDATE).into();
@@ -131,7 +132,8 @@ pub fn sign(
     certify(authority_key, identity, &RawPublicKey(public_key), now, lifetime)
 }
 
-/// Issues the server certificate of an inviter, valid only for this DNS name.
+/// Issues the certificate of an inviter, the server that enrolls a new node. It is valid only for
+/// this DNS name.
 pub(super) fn issue_inviter(
     authority_key: &str,
     cluster: &str,

@@ -37,6 +37,7 @@ pub trait RegionDelay: Send + Sync + 'static {
 
 /// State shared by all connections of a node.
 pub(super) struct TransportState {
+    /// This node's id, or 0 for an operator or a node that has none yet.
     node: AtomicU64,
     credentials: RwLock<Arc<Credentials>>,
     connector: Arc<dyn Connector>,
@@ -118,6 +119,7 @@ impl Transport {
     }
 
     fn without_links(shared: Arc<TransportState>, tenant: Option<Text>, seed: u64) -> Self {
+        // `fabric` is only the label that separates this random stream from others with this seed.
         let links = Links {
             queues: BTreeMap::new(),
             tasks: JoinSet::new(),
@@ -289,6 +291,7 @@ impl Link {
     async fn run(self, mut queue: mpsc::Receiver<QueuedRequest>, mut rng: Rng) {
         let mut backoff = MIN_RECONNECT_DELAY;
         while let Some(first) = queue.recv().await {
+            // The caller has given up.
             if first.reply_tx.is_closed() {
                 continue;
             }
@@ -416,6 +419,8 @@ impl PendingRequests {
         self.senders.insert(number, reply_tx);
     }
 
+    /// Removes a request. Any response ends the silence, even a keepalive, which matches no
+    /// request.
     fn take(&mut self, number: u64) -> Option<oneshot::Sender<Result<Vec<u8>, Error>>> {
         let reply_tx = self.senders.remove(&number);
         self.silent_since = (!self.senders.is_empty()).then(Instant::now);

@@ -148,6 +148,7 @@ struct InvitationState {
 pub struct Inviter {
     invitation: Invitation,
     secret: JoinSecret,
+    /// The hash of the authority's certificate, by which the new node recognizes it.
     pin: [u8; 32],
     acceptor: TlsAcceptor,
     state: Mutex<InvitationState>,

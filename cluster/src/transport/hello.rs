@@ -32,6 +32,7 @@ pub(super) struct Hello {
     pub lane: Lane,
     /// The node id, or 0 for operators and for nodes without an id.
     pub node: u64,
+    /// Sent after the hello under `TENANT_FORMAT`, so that a hello without one keeps its encoding.
     #[serde(skip)]
     pub tenant: Option<Text>,
 }
@@ -51,8 +52,9 @@ pub struct Caller {
 }
 
 impl Caller {
-    /// Checks that the certificate allows the connection's tenant. Of the provider's operators,
-    /// only administrators may enter other tenants.
+    /// Checks that the certificate allows the connection's tenant. The provider, who runs the
+    /// cluster, is the tenant `None`. Of its operators, only administrators may enter other
+    /// tenants.
     pub(super) fn check_tenant(&self) -> Result<(), String> {
         let Principal::Operator { name, role } = &self.identity.principal else { return Ok(()) };
         match (self.identity.tenant.as_deref(), self.tenant.as_deref()) {

@@ -51,6 +51,7 @@ impl Identity {
 
     /// Restricts an operator to one tenant.
     pub fn in_tenant(self, tenant: &str) -> Result<Self, Error> {
+        // Formatting and parsing validates the tenant's name, and rejects a node.
         Self { tenant: Some(tenant.to_owned()), ..self }.to_string().parse()
     }
 
@@ -103,6 +104,7 @@ impl FromStr for Identity {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<Self, Error> {
+        // The text is untrusted, so the error quotes only its start.
         let invalid = || Error::Name(text.chars().take(4 * MAX_LABEL_BYTES).collect());
         let rest = text.strip_prefix("spiffe://").ok_or_else(invalid)?;
         let parts: Vec<&str> = rest.split('/').collect();

@@ -187,6 +187,7 @@ impl Inner {
             return;
         };
 
+        // `_slot` counts this connection toward its tenant's limit until the function returns.
         let all_free = || Arc::new(Semaphore::new(MAX_CONNECTIONS));
         let slots = lock(&self.slots).entry(caller.tenant.clone()).or_insert_with(all_free).clone();
         let Ok(_slot) = slots.try_acquire_owned() else {
@@ -240,6 +241,7 @@ impl Inner {
         let Hello { node, lane, tenant, .. } = hello::receive(&mut stream).await?;
         let caller = Caller { identity, issued, node, lane, tenant };
 
+        // A caller without a region is an operator.
         if caller.region().is_none() && !caller.lane.allows_operators() {
             return Err(Error::NotANode(caller.identity.to_string()));
         }
@@ -302,7 +304,8 @@ async fn respond(
     let span = parent.map_or_else(Span::none, |parent| parent.adopt(rpc_span(caller)));
     let response = handler.handle_request(caller, request.body).instrument(span);
 
-    // Nodes and senders rely on the silence to leave a peer that is stuck.
+    // Only operators' control requests get keepalives. Nodes and log shippers rely on the silence
+    // timeout to abandon a peer that is stuck.
     let body = if caller.lane == Lane::Control && caller.region().is_none() {
         with_keepalives(response, frames).await
     } else {

@@ -79,7 +79,7 @@ pub fn verify_certificate(
     }
 }
 
-/// Checks certificates against the clock by which they were issued.
+/// Makes rustls check certificates against the platform's clock, which may be a simulated one.
 #[derive(Debug)]
 struct PlatformTime;
 
@@ -124,6 +124,7 @@ impl Credentials {
         let versions = &[&rustls::version::TLS13];
         let mut verifier =
             WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), Arc::clone(&provider));
+        // A mutant is a deliberate bug for testing the simulations, and is off in production.
         if is_live(Mutant::NoCertificateAccepted) {
             verifier = verifier.allow_unauthenticated();
         }

@@ -26,6 +26,7 @@ pub(super) fn validity(certificate: &CertificateDer<'_>) -> Result<Range<SystemT
     let parsed = EndEntityCert::try_from(certificate).map_err(Error::certificate)?;
     let error_at = |seconds| {
         let time = UnixTime::since_unix_epoch(Duration::from_secs(seconds));
+        // No algorithms, authorities or intermediates are needed to get as far as the time check.
         parsed.verify_for_usage(&[], &[], &[], time, KeyUsage::client_auth(), None, None).err()
     };
     let at = |time: UnixTime| SystemTime::UNIX_EPOCH + Duration::from_secs(time.as_secs());

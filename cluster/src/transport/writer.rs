@@ -12,7 +12,7 @@ const BUFFER_BYTES: usize = 64 << 10;
 
 /// Writes frames in order, each at least `delay` after it was queued, and flushes whenever the
 /// queue is empty. Returns when the queue or the connection closes, or when a write stalls for too
-/// long.
+/// long. `delay` emulates the latency between regions, and is normally zero.
 pub(super) async fn run(
     stream: impl AsyncWrite + Unpin,
     mut frames: mpsc::Receiver<(Instant, Frame)>,

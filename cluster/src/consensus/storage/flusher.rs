@@ -1,4 +1,6 @@
 //! Flushes the journal into the database, one area at a time and concurrently with appends.
+//!
+//! The journal alternates between two *areas*, and numbers each use of one as a *generation*.
 
 use super::log_disk::{LogDisk, LogWrite};
 use super::log_store::LogCache;
@@ -23,6 +25,7 @@ impl FlushTarget {
     fn flush(&self, area: &Area) -> Result<()> {
         self.disk.apply(&area.writes, area.next)?;
 
+        // The cache may evict these entries, now that they can be read from the database.
         let appended = area.writes.iter().filter_map(|write| match write {
             LogWrite::Append(entries) => Some(entries),
             _ => None,

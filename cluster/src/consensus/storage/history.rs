@@ -41,12 +41,14 @@ impl From<Entry> for HistoryEntry {
 impl LogHistory {
     /// Reads the files in the data directory of a stopped node.
     pub async fn read(dir: &Path) -> store::Result<Self> {
+        // Nothing here waits for the files to close, which this channel would signal.
         let (alive, _closed) = mpsc::channel(1);
         let log = log_disk::LogDisk::open(&dir.join("raft.redb"), alive.clone())?;
         let journal = Journal::open(&dir.join("raft.journal"), super::journal_area_bytes())?;
         let state = state_disk::StateDisk::open(&dir.join("state.redb"), alive)?;
         let last = state.checkpoint()?.unwrap_or_default().last;
 
+        // Loading moves the journal into the database. Errors are returned instead of being fatal.
         let mut log = LogStore::load(log, journal, WriterMode::Thread, FatalHandler::new(|_| ()))?;
         let corrupt = |e| store::Error::Corrupt { detail: format!("{e}") };
         let entries = log.try_get_log_entries(0..).await.map_err(corrupt)?;

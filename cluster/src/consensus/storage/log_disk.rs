@@ -1,5 +1,8 @@
 //! `raft.redb`: the log, the vote, and the committed and purged positions, up to the point where
 //! the journal takes over.
+//!
+//! Values are *sealed*: encoded with a checksum that also covers their key. All writes pass `true`
+//! to `Database::write`, which makes them durable.
 
 use super::OpenGuard;
 use crate::consensus::limits::CACHE_BYTES;
@@ -142,7 +145,8 @@ impl LogDisk {
         let last = entries.last()?.map(|(index, stored)| open(index.value(), stored.value()));
         let last = last.transpose()?.map(|entry| entry.log_id).or(purged);
 
-        // openraft would look for missing entries up to a commit beyond the log. Dropping is safe.
+        // If the commit position lies beyond the last entry, openraft would try to read entries
+        // that do not exist. The position only saves work at startup, so it can be dropped.
         let committed = get::<Option<LogId>>(&metadata, COMMITTED)?.flatten();
         let committed =
             committed.filter(|committed| last.is_some_and(|last| committed.index <= last.index));

@@ -29,6 +29,7 @@ struct CachedEntry {
 
 /// The log's in-memory state. The cache holds a contiguous suffix of the log.
 pub(super) struct LogCache {
+    /// The node to which the files belong, which is this one.
     owner: Option<NodeId>,
     vote: Option<Vote>,
     committed: Option<LogId>,
@@ -108,6 +109,7 @@ impl LogCache {
         self.evict_range(..=upto.index);
         self.purged = Some(upto);
         self.durable.advance(Some(upto));
+        // Installing a snapshot can purge beyond the last entry. The log then ends at `upto`.
         self.last = self.last.filter(|last| last.index > upto.index).or(Some(upto));
     }
 
@@ -165,6 +167,7 @@ fn flush_journal(journal: &mut Journal, disk: &LogDisk) -> store::Result<()> {
 /// durable, and must not replace them under the same vote.
 fn demote_own_vote(vote: Vote, owner: Option<NodeId>) -> Vote {
     let is_own = owner == Some(vote.leader_id.node_id);
+    // `Vote::new` creates an uncommitted vote, which is that of a candidate.
     if is_own { Vote::new(vote.leader_id.term, vote.leader_id.node_id) } else { vote }
 }
 
@@ -303,6 +306,7 @@ impl RaftLogStorage<Types> for LogStore {
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), StorageError> {
+        // A mutant is a deliberate bug for testing the simulations, and is off in production.
         if is_live(Mutant::VoteNotStored) {
             self.writer.send(LogWrite::Vote(*vote), FlushListener::Deferred).await?;
         } else {
@@ -349,6 +353,8 @@ impl RaftLogStorage<Types> for LogStore {
             return self.writer.send(LogWrite::Append(sealed), FlushListener::Raft(callback)).await;
         }
 
+        // The leader reports its own commands as flushed at once, so that openraft replicates them
+        // during the write.
         if self.durable().has_failed() {
             return Err(storage_error(&Closed));
         }

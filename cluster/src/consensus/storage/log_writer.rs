@@ -171,6 +171,8 @@ impl Committer {
     fn commit(&mut self, jobs: Vec<Job>) {
         let (mut writes, listeners): (Vec<LogWrite>, Vec<FlushListener>) =
             jobs.into_iter().map(|job| (job.write, job.listener)).unzip();
+
+        // Only commit positions are deferred, and each replaces the previous one.
         if listeners.iter().all(|listener| matches!(listener, FlushListener::Deferred)) {
             self.deferred = writes.pop().or(self.deferred.take());
             return;
@@ -205,6 +207,7 @@ impl Committer {
             return Err(store::Error::Fatal(Box::new(redb::Error::PreviousIo)));
         }
 
+        // `append` returns whether the frame fitted into the current area.
         let frame = frame::pack(&writes)?;
         if self.journal.append(&frame)? {
             self.area.append(&mut writes);

@@ -32,6 +32,7 @@ impl RecoveredState {
         Ok(Self { vote, last })
     }
 
+    /// Returns whether this state still backs a vote or acknowledgment that the node has sent.
     #[must_use]
     pub fn honors(&self, promise: Promise) -> bool {
         let term = self.vote.map_or(0, |vote| vote.leader_id.term);

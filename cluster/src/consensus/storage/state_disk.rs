@@ -61,8 +61,8 @@ impl StateDisk {
     }
 
     /// Durably stores a checkpoint and, if `snapshot` is set, the same state as the current
-    /// snapshot. Data older than the stored version, which may come from the leader's snapshot, is
-    /// skipped.
+    /// snapshot. Neither replaces a newer stored one, as exists if a snapshot from the leader was
+    /// installed after `state` was captured.
     pub fn store(
         &self,
         state: &Checkpoint,
@@ -76,6 +76,7 @@ impl StateDisk {
             let stored: Option<Checkpoint> = get(&table, CHECKPOINT)?;
             if stored.is_none_or(|stored| stored.last <= state.last) {
                 let first = put_parts(&mut table, CHECKPOINT, &state.log)?;
+                // This tuple has the encoding of a `Checkpoint` that holds only the first part.
                 put(&mut table, CHECKPOINT, &(state.last, &state.membership, first))?;
             }
 

@@ -48,6 +48,7 @@ fn entry_count(last: Option<LogId>) -> u64 {
     last.map_or(0, |id| id.index + 1)
 }
 
+/// Decodes a checkpoint's control log. A node without a checkpoint passes no bytes.
 fn decode(bytes: &[u8]) -> store::Result<ControlLog> {
     if bytes.is_empty() {
         return Ok(ControlLog::default());
@@ -153,6 +154,8 @@ impl StateMachine {
     }
 }
 
+/// Returns whether an entry should wake the tasks that watch members, owners and models. A blank
+/// entry marks a new leader.
 fn is_watched(entry: &Entry) -> bool {
     match &entry.payload {
         EntryPayload::Normal(batch) => batch.0.iter().any(|request| request.command.is_watched()),
@@ -215,6 +218,9 @@ impl RaftStateMachine<Types> for StateMachine {
         I::IntoIter: OptionalSend,
     {
         let entries: Vec<Entry> = entries.into_iter().collect();
+
+        // A leader's entries can count as committed before they are on its own disk, so wait for
+        // it.
         if let Some(durable_log) = &self.0.durable_log
             && !is_live(Mutant::AppliedBeforeStored)
             && !durable_log.wait(entries.last().map(|entry| entry.log_id)).await

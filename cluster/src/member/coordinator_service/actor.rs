@@ -176,7 +176,8 @@ impl RegionCoordinator {
             }
             CoordinatorMessage::LogChanged => self.observe(&inner),
             CoordinatorMessage::Heartbeat { from, beat, received_at } => {
-                // A heartbeat that waited out a suspension does not show that the peer is alive.
+                // A heartbeat that was queued for long, as while this actor was suspended, does not
+                // show that the peer is still alive.
                 let is_fresh = now.saturating_sub(received_at) < HEARTBEAT_TIMEOUT;
                 if is_fresh && lock(&state.coordinator).on_heartbeat(now, from, beat) {
                     state.replan.notify_one();
@@ -186,6 +187,7 @@ impl RegionCoordinator {
                 inner.consensus.read(|log| lock(&state.coordinator).release(&leases, log));
             }
             CoordinatorMessage::Grant { term, node, renewals, reply } => {
+                // If the term ended while the message was queued, dropping `reply` refuses it.
                 if inner.consensus.status().term <= term {
                     respond(reply, &inner, |log| {
                         let mut coordinator = lock(&state.coordinator);
@@ -224,6 +226,7 @@ impl RegionCoordinator {
 
     fn tick(&mut self, inner: &Arc<Inner>, now: Duration) {
         let state = &inner.coordination;
+        // Heartbeats carry the votes on failures, so a change of liveness is sent at once.
         if lock(&state.coordinator).tick(now) {
             state.replan.notify_one();
             self.broadcast_heartbeat(inner);
@@ -328,6 +331,7 @@ fn review(inner: &Inner, now: Duration, term: Option<u64>, reply: oneshot::Sende
         }
         coordinator.track_replication(now, applied, &replicated);
         coordinator.set_leaving(&lock(&inner.coordination.leaving));
+        // `false`: the leadership is not confirmed yet, so this only checks for work.
         term.is_some() && !coordinator.next_commands(now, log, false).is_empty()
     });
 }
@@ -373,6 +377,7 @@ async fn send_heartbeat(inner: Arc<Inner>, peer: Peer, beat: Arc<ControlRequest>
     }
 }
 
+/// Updates whether this node's region is cut off from the quorum and continues without leases.
 fn update_detached(inner: &Inner, now: Duration) {
     let state = &inner.coordination;
     let unanswered = state.ownership.unanswered_for();
@@ -404,7 +409,8 @@ fn current_leader(inner: &Inner) -> Option<Leader> {
     Some(Leader::Remote(Peer { id, address: inner.address_of(id)? }))
 }
 
-/// Sends renewals to the leader. They run from their creation, just before this call.
+/// Sends renewals to the leader and applies its decisions. A lease counts from the creation of its
+/// renewal, so any delay here shortens it.
 async fn renew(inner: Arc<Inner>, renewals: Vec<LeaseRenewal>) {
     let Some(grants) = request_grants(&inner, renewals).await else { return };
     let applied = inner.consensus.with_log(ControlLog::applied);

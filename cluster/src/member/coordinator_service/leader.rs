@@ -12,6 +12,7 @@ use tracing::Instrument as _;
 pub(super) async fn run(inner: &Inner) {
     let mut changes = inner.consensus.watched_changes();
     loop {
+        // Check the cheap but lagging metrics first, so that only a leader queries the Raft core.
         let term = match inner.consensus.leader_term() {
             Some(_) => inner.consensus.exact_leader_term().await,
             None => None,
@@ -53,7 +54,7 @@ async fn apply_placement(inner: &Inner) {
             // After a failure, the next round replans the remainder.
             let Ok(reply) = result else { return };
             if inner.renew_if_evicted(&reply) {
-                // The next round retries as a new client.
+                // The control log has dropped this node's session. The next round uses a new one.
                 return;
             }
             if let Some(rejection) = reply.rejection() {

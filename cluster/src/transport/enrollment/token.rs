@@ -24,6 +24,7 @@ pub struct JoinSecret(pub [u8; 16]);
 impl JoinSecret {
     /// Compares two secrets in constant time.
     pub(super) fn ct_eq(&self, other: &Self) -> bool {
+        // `black_box` discourages the compiler from stopping at the first difference.
         let differ = self.0.iter().zip(&other.0).fold(0, |all, (a, b)| all | (a ^ b));
         std::hint::black_box(differ) == 0
     }
@@ -120,7 +121,8 @@ fn decode(text: &str) -> Option<Vec<u8>> {
         }
         group <<= 6 * (4 - chunk.len());
 
-        // A single character encodes less than a byte.
+        // `n` characters hold `n - 1` bytes, and a single one is invalid. The group's 24 bits are
+        // the last three bytes of the `u32`.
         let count = chunk.len().checked_sub(2)? + 1;
         bytes.extend_from_slice(&group.to_be_bytes()[1..=count]);
     }
