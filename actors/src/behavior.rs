@@ -71,12 +71,14 @@ impl<M: Send + 'static> Context<M> {
 
     /// Runs a background task. If it panics, the actor fails.
     pub fn spawn(&mut self, task: impl Future<Output = ()> + Send + 'static) -> AbortHandle {
+        // Discard the finished tasks, which would otherwise accumulate.
         while self.tasks.try_join_next().is_some() {}
         self.tasks.spawn(supervise_task(Box::pin(task), self.gate.clone(), self.cell.clone()))
     }
 
     /// Runs a background task and delivers its result as a message.
     pub fn run(&mut self, task: impl Future<Output = M> + Send + 'static) -> AbortHandle {
+        // Unlike a plain send, a credited one waits if the inbox cannot take the message yet.
         let mailbox = self.inbox.credited(1);
         self.spawn(async move { mailbox.send(task.await).await })
     }
@@ -165,6 +167,7 @@ impl<B: Behavior> Actor for BehaviorActor<B> {
         envelope: Self::Msg,
         state: &mut Self::State,
     ) -> Handled {
+        // Until `_guard` drops, the message counts as in flight and holds its sender's credit.
         let (message, _guard) = envelope.open();
         state.behavior.handle(message, &mut state.cx).await?;
         state.observed.publish(state.behavior.status());

@@ -79,6 +79,7 @@ impl<M> Envelope<M> {
 pub struct MessageGuard {
     counters: Arc<MailboxCounters>,
     credit: Option<credited::Permit>,
+    /// `None` while the message is queued. One that is dropped unopened counts as lost.
     opened_at: Option<Instant>,
 }
 
@@ -98,7 +99,7 @@ struct MailboxCounters {
     high_water: AtomicUsize,
     sent: AtomicU64,
     lost: AtomicU64,
-    /// Nanoseconds.
+    /// The total handling time, in nanoseconds.
     busy: AtomicU64,
     /// The time that messages spend queued, once the actor is in a supervision tree.
     wait: OnceLock<Histogram>,
@@ -162,6 +163,7 @@ impl MailboxMetrics {
     }
 }
 
+/// The actor's latest incarnation, or `None` before its first start.
 type Target<M> = Option<ActorRef<Envelope<M>>>;
 
 /// The maximum number of messages buffered for a suspended actor. Credited senders have a few each,
@@ -229,6 +231,7 @@ impl<M: Send + 'static> Inbox<M> {
             timer.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Skip);
             loop {
                 timer.tick().await;
+                // The later statuses are draining, stopping and stopped.
                 if actor.get_status() > ActorStatus::Upgrading {
                     break;
                 }
@@ -319,6 +322,7 @@ impl<M: Send + 'static> Inbox<M> {
                 Ok(())
             }
             Err(ractor::MessagingErr::SendErr(envelope)) => {
+                // The sender gets the message back. Opening it keeps it from counting as lost.
                 let (message, mut guard) = envelope.open();
                 Err((message, guard.credit.take().map(credited::Permit::mark_unsent)))
             }

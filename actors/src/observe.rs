@@ -61,6 +61,7 @@ impl<T: Serialize + Clone + Send + Sync + 'static> Observed<T> {
     }
 }
 
+/// A source of observations without its value type, so that one directory can hold all of them.
 trait ErasedObserved: Any + Send + Sync {
     fn observe(&self) -> Observation;
 }
@@ -191,6 +192,7 @@ impl Entry {
 
     /// Returns the registered status, adjusted for a stop, exit or suspension since then.
     fn status(&self) -> LifecycleStatus {
+        // ractor's statuses after `Upgrading` are draining, stopping and stopped.
         let running =
             self.cell.as_ref().is_some_and(|cell| cell.get_status() <= ActorStatus::Upgrading);
         match self.status {

@@ -55,6 +55,7 @@ impl Service {
         Self::from_fn(name, move |name| {
             let factory = Arc::clone(&factory);
             let start: crate::supervise::ChildFactory = Box::new(move |child| {
+                // A loop has no mailbox. It shows zeros unless an observer attaches other metrics.
                 child.context.directory.attach_mailbox(&child.path, MailboxMetrics::default);
                 let service = ServiceActor { factory: Arc::clone(&factory), child: child.clone() };
                 Box::pin(async move {
@@ -62,6 +63,7 @@ impl Service {
                     Ok(actor.get_cell())
                 })
             });
+            // A loop has no messages to drain, so stopping kills it at once.
             Child::new(name, start).drain_timeout(Duration::ZERO)
         })
     }
@@ -181,7 +183,8 @@ impl Actor for ServiceActor {
         _: ActorRef<NoMessage>,
         (): &mut (),
     ) -> Result<(), ActorProcessingErr> {
-        // Here the loop's panic is the actor's, and a kill cancels it at any await point.
+        // The loop runs inside `post_start`, so that its panic fails the actor, and killing the
+        // actor cancels it at any await point. The gate pauses it during a suspension.
         let gate = self.child.context.directory.gate(&self.child.path);
         gate.run((self.factory)(&self.child)).await?;
         Err("service exited unexpectedly".into())

@@ -99,6 +99,7 @@ pub async fn spawn_root(
     children: Vec<Child>,
     context: ActorContext,
 ) -> Result<(ActorRef<SupervisorMessage>, JoinHandle<()>), SpawnErr> {
+    // The root is a supervisor, at position 0 because it has no siblings.
     context.directory.declare(name, 0, true);
     let directory = context.directory.clone();
     let arguments = SupervisorArgs { path: name.to_owned(), policy, children, context };
@@ -148,6 +149,7 @@ impl Actor for Supervisor {
         message: SupervisorMessage,
         state: &mut SupervisorState,
     ) -> Result<(), ActorProcessingErr> {
+        // `_guard` counts the message and its handling time in the supervisor's mailbox metrics.
         let _guard = state.meter.start();
         let outcome = match message {
             SupervisorMessage::RestartDue { ticket } => state.restart_due(ticket).await,
@@ -226,6 +228,7 @@ async fn conclude(
 
     let directory = state.directory();
     directory.mark_down(state.path(), LifecycleStatus::Down);
+    // Any other supervisor's failure is recorded by its parent.
     if state.is_root() {
         let failure = ActorFailure { at: state.now(), reason: ExitReason::Failed(reason.clone()) };
         directory.record_failure(state.path(), failure);

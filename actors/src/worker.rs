@@ -256,7 +256,8 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
 }
 
 impl<Req, Resp> ScoringThread<Req, Resp> {
-    /// An idle thread exits immediately; a busy one counts as abandoned until it exits.
+    /// Gives up the current thread. An idle one exits immediately; a busy one counts as abandoned
+    /// until it exits.
     fn detach(&mut self) {
         let Some(ThreadHandle { jobs, shared }) = self.running.take() else { return };
         let mut lifecycle = lock(&shared.lifecycle);

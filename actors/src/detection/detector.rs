@@ -17,7 +17,7 @@ use prometheus_client::metrics::histogram::Histogram;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use std::sync::Arc;
 
-/// A ticket and the batch to score.
+/// A ticket, which is the batch's sequence number, and the batch to score.
 type Job = (u64, Arc<FeatureBatch>);
 /// A ticket and the result of scoring its batch.
 type JobResult = (u64, Result<BatchScores, Absence>);
@@ -33,6 +33,7 @@ pub struct DetectorActor {
     pub clock: Arc<dyn Clock>,
     /// The node-wide count of abandoned threads.
     pub abandoned: Arc<AbandonedThreads>,
+    /// Injects faults in chaos tests.
     pub buggify: Arc<dyn Buggify>,
     pub threads: ThreadMode,
     /// Records the time to score each batch.
@@ -85,7 +86,7 @@ impl DetectorActor {
         })
     }
 
-    /// Returns a function that sends scores to the ensemble, and panics to this actor.
+    /// Returns a function that sends scores to the ensemble, and reports a panic to this actor.
     fn outcome_router(&self, myself: ActorRef<<Self as Actor>::Msg>) -> Deliver<JobResult> {
         let detector = self.kind;
         let ensemble = self.ensemble.clone();
@@ -130,6 +131,7 @@ impl Actor for DetectorActor {
         envelope: Self::Msg,
         thread: &mut Self::State,
     ) -> Result<(), ActorProcessingErr> {
+        // Until `_guard` drops, the message counts as in flight in the mailbox's metrics.
         let (message, _guard) = envelope.open();
         match message {
             // Inline mode has no thread that could hang, so simulate a hang by not responding.
@@ -137,6 +139,8 @@ impl Actor for DetectorActor {
                 if self.threads == ThreadMode::Inline
                     && self.buggify.fires(self.stuck_fault_point()) => {}
             DetectorMessage::Score { ticket, features } => {
+                // A refused batch is not resubmitted. If no thread can be started, the ensemble is
+                // told at once; otherwise it is left to its timeout.
                 if thread.submit((ticket, features)).is_err() && !thread.revive() {
                     let lost = EnsembleMessage::DetectorLost(self.kind);
                     self.ensemble.send(lost).map_err(|e| e.to_string())?;

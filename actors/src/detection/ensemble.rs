@@ -1,5 +1,7 @@
 //! The ensemble actor of a shard. It fans batches out to the detectors, waits for their scores up
 //! to a timeout, and produces the verdicts.
+//!
+//! A *part* is this shard's share of a batch, and its *ticket* is the batch's sequence number.
 
 use super::findings::FindingsMessage;
 use super::messages::{DecidedPart, DetectorMessage, EnsembleMessage, FeaturizedPart};
@@ -41,6 +43,7 @@ pub struct EnsembleStatus {
 /// The actor that combines detector scores and rule matches into verdicts.
 #[derive(Clone)]
 pub struct EnsembleActor {
+    /// The false positive budget.
     pub budget: Budget,
     /// The longest time a detector may go without progress.
     pub progress_timeout: Duration,
@@ -182,6 +185,7 @@ impl Actor for EnsembleActor {
         inbox.tick(PUBLISH_INTERVAL, || EnsembleMessage::PublishStatus);
 
         Ok(EnsembleState {
+            // The last argument is the random seed of the circuit breakers.
             gather: Gather::new(self.progress_timeout, self.breaker, 0),
             ensemble: Ensemble::new(self.budget),
             parts: BTreeMap::new(),
@@ -197,6 +201,7 @@ impl Actor for EnsembleActor {
         envelope: Self::Msg,
         state: &mut EnsembleState,
     ) -> Result<(), ActorProcessingErr> {
+        // Until `_guard` drops, the message counts as in flight in the mailbox's metrics.
         let (message, _guard) = envelope.open();
         let input = match message {
             EnsembleMessage::Decide(part) => {

@@ -70,6 +70,8 @@ impl Actor for FeaturesActor {
         envelope: Self::Msg,
         state: &mut FeaturesState,
     ) -> Result<(), ActorProcessingErr> {
+        // `guard` holds the dispatcher's credit. It travels on with the batch, so that backpressure
+        // covers the later stages too.
         let (message, guard) = envelope.open();
         match message {
             FeaturesMessage::Process(batch) => return self.process_batch(batch, guard, state),
@@ -78,6 +80,7 @@ impl Actor for FeaturesActor {
                 let _gone = reply.send(state.featurizer.take_changed());
             }
             FeaturesMessage::Forget(erasures) => {
+                // Entity state has no event time. `UNDATED` makes every erasure cover it.
                 state.featurizer.forget(&|key| erasures.covers_profile(key, erasure::UNDATED));
             }
             FeaturesMessage::Restore(entries) => {
@@ -120,6 +123,7 @@ impl FeaturesActor {
         let features = state.featurizer.extract(&batch, rows, &contexts, bundle);
         let late = features.rows.iter().filter(|row| contexts[**row as usize].late).count();
         self.losses.record(Loss::EventLate, late as u64);
+        // `discarded` holds the losses of the dispatcher's node-wide tables.
         for tables in [discarded, state.featurizer.take_losses()] {
             self.losses.record(Loss::EntityStateEvicted, tables.evicted);
             self.losses.record(Loss::WindowReset, tables.reset);

@@ -1,4 +1,8 @@
 //! The findings actor of a node, which processes every verdict in batch order.
+//!
+//! A batch is *settled* once all shards have delivered their verdicts for it and for all earlier
+//! batches. A *record* is one atomic commit of the results since the previous one. The *windows*
+//! hold the recent activity of each host and account.
 
 use super::messages::DecidedPart;
 use super::models::{ADOPTION_DELAY, Learner, train};
@@ -154,6 +158,7 @@ pub struct FindingsState {
     read_at: BTreeMap<u64, Duration>,
     /// The first batch that is not settled.
     next: u64,
+    /// The latest event time so far, by which the hours of findings end.
     watermark: Option<Timestamp>,
     /// The batch before which the input ends, and the recipient of the outcome.
     finish: Option<(u64, oneshot::Sender<RunOutcome>)>,
@@ -169,6 +174,7 @@ fn lacks_models(verdict: &Verdict) -> bool {
 }
 
 impl FindingsState {
+    /// Answers the requests for the windows' state whose batches are all settled.
     fn answer_captures(&mut self) {
         while let Some((_, reply)) = self.captures.pop_front_if(|(end, _)| *end <= self.next) {
             // The caller may have stopped waiting.
@@ -263,7 +269,8 @@ impl FindingsActor {
         });
 
         // Hold the credit until the whole batch is settled, so that the parts waiting for a slower
-        // shard are bounded too.
+        // shard are bounded too. A batch that was joined from several has consecutive numbers, and
+        // is settled with the last.
         let last = batch.sequence + batch.joined.len().saturating_sub(1) as u64;
         state.guards.push_back((last, guard));
         state.read_at.insert(last, read_at);
@@ -337,7 +344,9 @@ impl FindingsActor {
             state.sample.add_row(&features, row);
         }
 
-        // Independent of the shard count: a waiting dispatcher has adopted the last bundle by then.
+        // From batch `adopted` on, a dispatcher that waits for training has adopted the previous
+        // bundle. Before that, `is_pending` would depend on how far ahead the dispatcher is, and
+        // with it on the shard count. A bundle that the cluster has assigned suspends training.
         let can_train = sequence >= state.adopted && !host.is_pending() && !host.is_assigned();
         if can_train && state.plan.take_due(&state.sample) {
             state.adopted = sequence + ADOPTION_DELAY;
@@ -349,7 +358,8 @@ impl FindingsActor {
             train(learner.clone(), state.sample.blocks(), settings);
         }
 
-        // This must follow the announcement, because it allows the dispatcher to proceed.
+        // Tell the dispatcher up to which event count no training can start. This must follow the
+        // announcement, because it allows the dispatcher to proceed.
         let remaining =
             if host.is_assigned() { u64::MAX } else { state.plan.rows_until_due(&state.sample) };
         host.mark_settled(sequence + 1, state.status.events.saturating_add(remaining));
@@ -424,6 +434,7 @@ impl Actor for FindingsActor {
         _: ActorRef<Self::Msg>,
         (): (),
     ) -> Result<FindingsState, ActorProcessingErr> {
+        // Batches are numbered from 0.
         let mut processor =
             VerdictProcessor::new(&self.rules.current(), self.budget, 0, self.sources.clone());
         processor.restore(self.resumed.clone());
@@ -465,6 +476,7 @@ impl Actor for FindingsActor {
         envelope: Self::Msg,
         state: &mut FindingsState,
     ) -> Result<(), ActorProcessingErr> {
+        // Until `_guard` drops, the message counts as in flight in the mailbox's metrics.
         let (message, _guard) = envelope.open();
         match message {
             FindingsMessage::Decided(decided) => self.on_decided(state, *decided).await?,

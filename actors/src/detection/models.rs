@@ -2,7 +2,8 @@
 //!
 //! A new bundle is adopted at a batch boundary that is fixed when its training starts. For a source
 //! that can wait, the same input therefore yields the same verdicts however long training takes. A
-//! source that cannot wait adopts the bundle as soon as it is ready.
+//! source that cannot wait adopts the bundle as soon as it is ready. A batch is *settled* once all
+//! its verdicts have been processed.
 
 use crate::ports::{self, BoxFuture};
 use detection::block::Block;
@@ -29,6 +30,7 @@ pub const ADOPTION_DELAY: u64 = 16;
 
 #[derive(Clone, Debug, Default)]
 struct HostState {
+    /// The local bundle: the initial one, or the last that was trained and adopted.
     current: Option<Arc<Bundle>>,
     /// The latest trained bundle, before labels were applied.
     trained: Option<Arc<Bundle>>,
@@ -38,8 +40,10 @@ struct HostState {
     labeled: Option<(u64, Arc<Bundle>)>,
     /// The windows that analysts labelled as benign.
     released: Arc<ReleasedWindows>,
-    /// The batch from which the bundle in training is used.
+    /// The batch from which the bundle in training is used. It is set from the announcement until
+    /// the bundle is adopted or its training fails.
     due: Option<u64>,
+    /// A trained bundle that awaits adoption.
     finished: Option<Arc<Bundle>>,
     /// The number of settled batches, if online learning is enabled.
     settled: Option<u64>,
@@ -51,6 +55,8 @@ struct HostState {
 impl HostState {
     /// Returns whether the bundle for batch `sequence`, after `events` events, is available.
     fn is_ready(&self, sequence: u64, events: u64) -> bool {
+        // The next batch to settle may start a training whose bundle is due `ADOPTION_DELAY` later.
+        // Batches from there on must wait, unless too few events have arrived for any training.
         let is_within_lead = self.settled.is_none_or(|next| sequence < next + ADOPTION_DELAY);
         let is_available = self.due.is_none_or(|due| sequence < due) || self.finished.is_some();
         (is_within_lead || events < self.quiet_until) && is_available
@@ -94,6 +100,7 @@ impl ModelHost {
         self.state.send_modify(|state| state.trained = trained);
     }
 
+    /// Returns the active bundle, with labels if they were applied to this very bundle.
     pub fn current(&self) -> Option<Arc<Bundle>> {
         let base = self.base()?;
         let state = self.state.borrow();
@@ -250,7 +257,8 @@ fn train_blocking(
     settings: &TrainingConfig,
     previous: Option<&Bundle>,
 ) -> Result<Bundle, learning::Error> {
-    // Training allocates much, on threads whose memory the pipeline would not reuse.
+    // Training allocates a lot, on threads whose memory the pipeline would not reuse. While this
+    // guard lives, the allocator returns freed memory to the system at once.
     let _release = allocator::release_within(std::time::Duration::ZERO);
     let bundle = learning::train(blocks, settings, previous)?;
 

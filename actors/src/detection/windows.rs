@@ -1,7 +1,8 @@
 //! Entity-window detection: a stage of the findings actor, and the three actors that vote for it.
 //!
-//! The stage sees every event in batch order, so its results do not depend on the shard count. Few
-//! batches raise a window, and only those wait for the voters.
+//! A *window* is the recent activity of one host or account, and a *candidate* is a window that the
+//! voters must score. The stage sees every event in batch order, so its results do not depend on
+//! the shard count. Few batches yield candidates, and only those wait for the voters.
 
 use super::models::{BundleStore, ModelHost};
 use super::provider::ValueProvider;
@@ -116,7 +117,7 @@ pub(super) struct WindowStage {
     snapshot: Option<Arc<[u8]>>,
     /// The unanswered request of each voter that timed out.
     overdue: [Option<oneshot::Receiver<Vec<RowScore>>>; 3],
-    /// The models that were last stored.
+    /// The ID of the bundle that was last stored, or 0 before the first.
     stored: u64,
 }
 
@@ -139,6 +140,7 @@ impl WindowStage {
     }
 
     pub(super) fn forget(&mut self, erasures: &erasure::Erasures) {
+        // Windows are matched without a time. `UNDATED` makes every erasure cover them.
         self.monitor.forget(&|key| erasures.covers_profile(key, erasure::UNDATED));
     }
 
@@ -175,6 +177,7 @@ impl WindowStage {
                     self.store_models(candidate).await?;
                     processor.add_window_alert(&batch, alert, finalized);
                 } else if let Some(signal) = self.monitor.weak_signal(&batch, candidate, scores) {
+                    // The scores fell just short of the threshold for an alert.
                     processor.add_weak_signal(&batch, candidate.event, signal, finalized);
                 }
             }
@@ -188,6 +191,7 @@ impl WindowStage {
     fn follow_models(&mut self) {
         self.monitor.set_released(self.deps.models.released());
 
+        // Comparing addresses avoids decoding the same baselines for every batch.
         let Some(bundle) = self.deps.models.base() else { return };
         if bundle.windows.as_ref().map(Arc::as_ptr) == self.snapshot.as_ref().map(Arc::as_ptr) {
             return;
@@ -231,6 +235,7 @@ impl WindowStage {
             self.request_votes(index, candidates)
         });
 
+        // A voter stays `Late` unless its result arrives before the deadline.
         let mut results = [const { Err(Absence::Late) }; 3];
         for (index, request) in requests.into_iter().enumerate() {
             match request {

@@ -68,6 +68,7 @@ impl<M: Send + 'static> Credit<M> {
         let mut incarnations = self.inbox.target.subscribe();
         let mut permit = Some(self.permit);
         loop {
+            // Before the attempt, so that a restart right after a failed send ends the wait below.
             incarnations.mark_unchanged();
             match self.inbox.send_with(message, permit) {
                 Ok(()) => return,
@@ -101,6 +102,7 @@ impl<M: Send + 'static> CreditedRef<M> {
         Self { inbox, pool: Arc::new(CreditPool { credits, returned: Notify::new() }) }
     }
 
+    /// Wraps a credit that the caller has just taken from the pool.
     fn credit(&self) -> Credit<M> {
         let permit = Permit { pool: Arc::clone(&self.pool), sent: false };
         Credit { inbox: self.inbox.clone(), permit }

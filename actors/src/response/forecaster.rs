@@ -4,6 +4,8 @@
 //! Each node runs its own forecaster for every region and for the whole cluster, using the counts
 //! it has locally. Any node can therefore serve forecasts, even during a partition, and no failover
 //! is needed.
+//!
+//! A *subject* is one series of hourly counts, and an *outlook* is its forecast.
 
 use crate::mailbox::{Envelope, Inbox};
 use crate::observe::Observed;
@@ -25,8 +27,10 @@ pub const TICK_INTERVAL: Duration = Duration::from_secs(60);
 /// the counts of other nodes have propagated.
 pub const SETTLE_DELAY: Duration = Duration::from_secs(15 * 60);
 
-/// The check for late history runs at most this often, and uses one part in so many of a core.
+/// The minimum time between checks for counts that arrived after their hour was ingested.
 const MIN_RECHECK_INTERVAL: Duration = Duration::from_secs(2);
+/// A check that finds nothing is followed by a pause of this many times its duration, so that such
+/// checks use about 1% of a core.
 const RECHECK_BUDGET_DIVISOR: u32 = 100;
 
 /// Maximum outlooks per response. At about 60 KB each, they fit into one transport frame.
@@ -155,7 +159,8 @@ impl ForecasterActor {
 
         let effects = self.advance(&mut state.forecasters, end).await?;
         let cost = self.clock.now().saturating_sub(started);
-        // More history often follows, and fitting is no cost of the check itself.
+        // After a check that changed the forecasts, the pause is short: more late counts often
+        // follow, and most of `cost` went into fitting models, not into checking.
         let pause = if effects.is_empty() { cost * RECHECK_BUDGET_DIVISOR } else { cost };
         state.recheck_at = self.clock.now() + pause.max(MIN_RECHECK_INTERVAL);
 
@@ -224,6 +229,7 @@ impl ForecasterActor {
         };
         let Some(until) = query.until else { return Ok(select(&state.forecasters)) };
 
+        // A forecast as of another hour needs new models that have seen only the counts before it.
         let mut past = Forecasters::new(self.settings.clone(), ForecastersSnapshot::new());
         self.advance(&mut past, until).await?;
         Ok(select(&past))
@@ -258,6 +264,7 @@ impl Actor for ForecasterActor {
         envelope: Self::Msg,
         state: &mut ForecasterState,
     ) -> Result<(), ActorProcessingErr> {
+        // Until `_guard` drops, the message counts as in flight in the mailbox's metrics.
         let (message, _guard) = envelope.open();
         match message {
             ForecasterMessage::Tick => self.tick(state).await?,

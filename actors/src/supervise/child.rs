@@ -77,6 +77,7 @@ impl Child {
             let wait = &child.context.directory.timings().mailbox_wait;
             inbox.record_wait_in(wait.with_labels(&[("actor", &kind)]));
 
+            // This runs on the supervisor, so a panic must only fail the child's start.
             let built = catch_unwind(AssertUnwindSafe(|| make(&child)));
             let inbox = inbox.clone();
             child.context.directory.attach_mailbox(&child.path, inbox.metrics_reader());

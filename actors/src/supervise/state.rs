@@ -47,11 +47,13 @@ const STOPPED_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A failure that the supervisor passes on to its own supervisor, with the reason.
 pub(super) struct Escalation(pub(super) String);
 
+/// One child. Its index in `slots` also identifies it to the state machine.
 struct Slot {
     child: Child,
     path: String,
+    /// The running incarnation. It is cleared before a deliberate stop, whose exit is thus ignored.
     cell: Option<ActorCell>,
-    /// The ticket of the pending restart.
+    /// The number of the pending restart. A timer that carries another number is outdated.
     ticket: Option<u64>,
     /// Whether the child was added at runtime. Such a child is removed when it exits permanently.
     is_dynamic: bool,
@@ -66,6 +68,7 @@ pub struct SupervisorState {
     context: ActorContext,
     machine: Supervision,
     slots: Vec<Slot>,
+    /// The last restart ticket that was issued.
     tickets: u64,
     observed: Observed<SupervisorStatus>,
     /// Counts messages and the exits of children.
@@ -76,6 +79,7 @@ impl SupervisorState {
     pub(super) fn new(myself: ActorRef<SupervisorMessage>, arguments: SupervisorArgs) -> Self {
         let SupervisorArgs { path, policy, children, context } = arguments;
         let named = children.iter().map(|child| (child.name.clone(), child.restart));
+        // The path gives each supervisor its own backoff jitter.
         let seed = context.seed ^ hash_bytes(path.as_bytes());
         let machine = Supervision::new(policy, named, seed);
         let slots: Vec<_> =
@@ -142,6 +146,7 @@ impl SupervisorState {
             if slot.ticket.is_some() || slot.cell.is_some() || is_down {
                 continue;
             }
+            // An operator has stopped this child, so check again later.
             if self.directory().is_stopped(&slot.path) {
                 self.schedule(&[index], STOPPED_POLL_INTERVAL);
                 continue;
@@ -286,7 +291,8 @@ impl SupervisorState {
         }
     }
 
-    /// Adds and starts a child. A failed start is handled like any other exit.
+    /// Adds and starts a child. A failed start is handled like any other exit. Returns the reply
+    /// for the caller, and separately any escalation that the start has caused.
     pub(super) async fn add(
         &mut self,
         child: Child,

@@ -19,6 +19,7 @@ impl<K: Key + Sync + 'static, V: Value + Sync + 'static> AnyTable
     }
 
     fn create(&self, txn: &WriteTransaction) -> Result<()> {
+        // Opening a table in a write transaction creates it.
         txn.open_table(*self)?;
         Ok(())
     }

@@ -15,7 +15,8 @@ pub(crate) fn for_file(file: File) -> Result<Box<dyn StorageBackend>> {
     Ok(Box::new(FileBackend::new(file)?))
 }
 
-/// A file that announces its changes, and takes no locks.
+/// A real file under a simulation. It reports each change beforehand, so that the simulated disk
+/// can track or fail it. It takes no locks, which would outlive a killed simulated process.
 #[derive(Debug)]
 struct SimulatedFile(File);
 

@@ -1,4 +1,7 @@
 //! A redb file with a versioned schema, used by [`Store`](crate::Store) and by other crates.
+//!
+//! The *vault* manages encryption at rest. It can order a *rewrite*, which replaces the file with a
+//! copy under the current key.
 
 use crate::file::{self, FileLock};
 use crate::limits::CACHE_BYTES_SIMULATED;
@@ -31,12 +34,14 @@ struct Shared {
     incarnation: u64,
     /// Set after a fatal error, after which all writes are refused.
     failed: AtomicBool,
+    /// `None` on a custom backend, which has no path and is never rewritten.
     location: Option<Location>,
 }
 
 /// One file of the database. A rewrite replaces it, while snapshots continue to read it.
 struct Instance {
     db: redb::Database,
+    /// The version of the master key, or `None` if the file is not encrypted.
     version: Option<KeyVersion>,
 }
 
@@ -46,7 +51,7 @@ struct Location {
     _lock: FileLock,
 }
 
-/// The budget of the process, whose databases are opened in many places.
+/// The memory budget of the process. It is global because databases are opened in many places.
 static MEMORY: ProcessLocal<OnceLock<MemoryBudget>> = ProcessLocal::new(OnceLock::new);
 
 /// Scales the caches of all databases that are opened from now on. Only the first call counts.
@@ -72,6 +77,7 @@ impl Database {
     /// Returns [`Error::InUse`] if another process has it open, [`Error::Corrupt`] if a page or
     /// record fails its checksum, and [`Error::Newer`] if a newer build wrote it.
     pub fn open(path: &Path, schema: &Schema, cache: usize) -> Result<Self> {
+        // With 0, only the schema's own versions are accepted.
         Self::open_up_to(path, schema, 0, cache)
     }
 
@@ -91,10 +97,12 @@ impl Database {
         }
 
         let file = SealedBackend::open(path, &vault.policy(), DATABASE)?;
-        // redb would initialize it.
+        // Creation is atomic, so an empty file has lost its data. redb would silently initialize
+        // it.
         if file.len().map_err(Error::files(path))? == 0 {
             return Err(Error::Corrupt { detail: format!("{} is empty", path.display()) });
         }
+        // redb's error lacks the path.
         let instance = Instance::open(file, cache).map_err(|error| match error {
             Error::InUse { holder, .. } => Error::InUse { path: path.to_owned(), holder },
             other => other,
@@ -251,7 +259,7 @@ impl Shared {
             return Err(error);
         }
         *lock(&self.current) = Some(Arc::new(new));
-        // Closing the old file takes a while.
+        // Let writes continue before `old` is dropped, because closing its file takes a while.
         drop(writer);
         Ok(())
     }

@@ -1,4 +1,7 @@
 //! Applies erasures to commits and to the stored records.
+//!
+//! An *erasure* is an order to delete a subject's personal data, and *covers* the records that it
+//! applies to. A *legal hold* is an order to keep data, and takes precedence.
 
 use crate::tables::{entities, examples, filings, findings, labels, matches};
 use crate::{Commit, EntityState, Result, StoreView, commit};
@@ -9,12 +12,15 @@ use redb::{ReadableTable as _, WriteTransaction};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
+/// Returns whether an entry of entity state is about an erased subject, or belongs to one. Such
+/// state has no event time, and `UNDATED` makes every erasure cover it.
 fn covers_state(erasures: &Erasures, state: &EntityState) -> bool {
     [state.key, state.owner].into_iter().any(|key| erasures.covers_profile(key, UNDATED))
 }
 
 /// Returns what may be stored of a commit.
 pub(crate) fn filter<'a>(erasures: &Erasures, commit: &'a Commit) -> Cow<'a, Commit> {
+    // `UNDATED` is the earliest time, so this skips the clone only if there are no erasures at all.
     if !erasures.reaches(UNDATED) {
         return Cow::Borrowed(commit);
     }
@@ -56,7 +62,7 @@ pub enum PersonalRecord {
     Example(FindingId, u32, Box<Example>),
     /// An event in the timeline of a finding.
     Match(Box<Match>),
-    /// A label, with only those of its events.
+    /// A label, reduced to its events that concern the subject.
     Label(Label),
     Filing(FindingId, Filing),
     Profile(EntityState),
@@ -71,6 +77,7 @@ impl StoreView {
     ) -> Result<()> {
         self.for_each_finding(|finding| {
             let mut kept = finding.clone();
+            // The filter removes erased names, or returns `false` if the whole finding must go.
             if !erasures.filter_finding(&mut kept) || kept != finding {
                 found(PersonalRecord::Finding(finding));
             }

@@ -36,9 +36,12 @@ const ZERO_FILL_BYTES: usize = 64 << 10;
 #[derive(Debug)]
 pub struct Journal {
     backend: Box<dyn StorageBackend>,
+    /// The size of each area in bytes.
     area: u64,
     generation: u64,
+    /// The frame count of the previous generation. Every frame repeats it for `replay`.
     previous_frames: u32,
+    /// The frame count of this generation.
     frames: u32,
     /// The offset of the next frame within the area.
     offset: u64,
@@ -151,6 +154,8 @@ impl Journal {
     pub fn replay(&self, from: u64) -> Result<Vec<Vec<u8>>> {
         let mut first = self.scan(from)?;
         let second = self.scan(from + 1)?;
+        // Once the second generation has begun, all frames of the first were acknowledged. A
+        // missing one is then damage, not a torn write.
         if !second.frames.is_empty() && second.previous_frames as usize != first.frames.len() {
             return Err(corrupt_frame());
         }
@@ -174,7 +179,8 @@ impl Journal {
             rest = rest.get(frame_size(payload.len()) as usize..).unwrap_or_default();
         }
 
-        // Only the last frame may be torn.
+        // Only the last frame may be torn, so an intact later frame means damage. The length of the
+        // bad frame is unreliable, so every following sector is tried.
         let is_later_frame = |at: usize| {
             parse_frame(&rest[at..], generation)
                 .is_some_and(|(header, _)| header.index as usize > scanned.frames.len())
@@ -230,6 +236,7 @@ impl Journal {
 
         let at = self.area_offset(self.generation) + self.offset;
         self.backend.write(at, &self.buffer).map_err(disk_error)?;
+        // Mutants are deliberate bugs for testing the simulations, and are off in production.
         if !is_live(Mutant::JournalNotSynced) {
             let synced = self.backend.sync_data().map_err(disk_error);
             if !is_live(Mutant::FailedSyncForgotten) {

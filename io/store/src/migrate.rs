@@ -28,6 +28,7 @@ impl Schema {
 
     /// Copies the content of a file with this schema into an empty one.
     pub(crate) fn copy(&self, from: &ReadTransaction, to: &WriteTransaction) -> Result<()> {
+        // The copy would lose a table that a newer release has added.
         let is_known = |name: &str| self.all_tables().any(|table| table.table_name() == name);
         if let Some(unknown) = from.list_tables()?.find(|table| !is_known(table.name())) {
             return Err(Error::NewerRecord { detail: format!("table {}", unknown.name()) });
@@ -42,7 +43,9 @@ impl Schema {
 
 pub(crate) const SCHEMA: Schema = Schema { first: 1, steps: &[], tables: tables::ALL };
 
-/// Creates a new file's tables or migrates an older one, and returns the next incarnation.
+/// Creates a new file's tables or migrates an older one, and returns the next incarnation, which
+/// counts how often the file was opened. Versions beyond the last step, up to `newest`, come from
+/// `raise_schema`, and are accepted and kept as they are.
 pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64> {
     let Schema { first, steps, .. } = *schema;
     let migrated = first + steps.len() as u32;

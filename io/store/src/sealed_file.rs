@@ -24,6 +24,7 @@ const PAGE: u64 = 4_096;
 pub(crate) struct Geometry {
     /// The leading bytes that are not encrypted.
     clear: u64,
+    /// The plaintext size of a block.
     block: u64,
     /// The space that a sealed block takes.
     stride: u64,
@@ -36,11 +37,12 @@ pub(crate) struct Geometry {
 pub(crate) const DATABASE: Geometry =
     Geometry { clear: PAGE, block: PAGE, stride: PAGE + OVERHEAD as u64, tolerates_damage: false };
 
-/// A journal's last frame may be torn, so it must share no sector with the one before.
+/// A journal's last frame may be torn, so it must share no sector with the one before. A sector
+/// with its nonce and tag is therefore padded to two.
 pub(crate) const JOURNAL: Geometry =
     Geometry { clear: 0, block: SECTOR, stride: 2 * SECTOR, tolerates_damage: true };
 
-/// A file that is sealed if it has a key.
+/// A file that is sealed (encrypted) if it has a key. Offsets and lengths refer to the plaintext.
 #[derive(Debug)]
 pub(crate) struct SealedBackend {
     file: Box<dyn StorageBackend>,
@@ -127,6 +129,7 @@ impl StorageBackend for SealedBackend {
             return self.file.read(PAGE + offset, out);
         }
 
+        // A read may end within a block, so only its start must be aligned.
         self.check_aligned(offset, 0)?;
         let block = block as usize;
         let stride = self.geometry.stride as usize;
@@ -142,6 +145,7 @@ impl StorageBackend for SealedBackend {
             }
             match key.open(at, &mut sealed[..block + OVERHEAD]) {
                 Ok(plain) => out.copy_from_slice(&plain[..out.len()]),
+                // Not zeros, which would pass for a block that was never written.
                 Err(_) if tolerates_damage => out.fill(0xff),
                 Err(error) => return Err(error.into()),
             }

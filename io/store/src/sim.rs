@@ -144,6 +144,7 @@ impl SimDisk {
     pub fn rot(&self, bytes: usize) {
         let disk = &mut *self.lock();
         for _ in 0..bytes {
+            // Take the first non-zero byte from a random position on, to skip unused space.
             let at = disk.rng.below(disk.current.len().max(1));
             let written = disk.current.iter().skip(at).position(|byte| *byte != 0);
             let bit = 1 << disk.rng.below(8);

@@ -1,4 +1,6 @@
 //! The node's store, with its write operations and snapshots.
+//!
+//! The first argument of `Database::write` says whether to wait until the change is on disk.
 
 use crate::database::Database;
 use crate::limits::CACHE_BYTES;
@@ -38,7 +40,7 @@ impl Store {
         Self { db, evicted: AtomicU64::new(0), erasures: Mutex::default() }
     }
 
-    /// Sets the filter for all that is written from now on.
+    /// Sets the privacy filter, which removes erased subjects from all that is written from now on.
     pub fn set_erasures(&self, erasures: Arc<Erasures>) {
         *lock(&self.erasures) = erasures;
     }
@@ -86,7 +88,8 @@ impl Store {
         self.db.write(true, |txn| blobs::write(txn, bytes))
     }
 
-    /// Like [`Self::put_blob`], but seals the blob even if the vault covers only secrets.
+    /// Like [`Self::put_blob`], but encrypts the blob even if encryption at rest is limited to
+    /// secrets.
     pub fn put_secret_blob(&self, bytes: &[u8]) -> Result<()> {
         self.db.write(true, |txn| blobs::write_secret(txn, bytes, &self.db.vault().policy()))
     }
@@ -158,6 +161,7 @@ impl Store {
         self.db.write(true, |txn| incidents::write(txn, incidents::TABLE, records))
     }
 
+    /// Removes obsolete records of incidents without an fsync, so a crash may bring them back.
     pub fn remove_incident_records(&self, keys: &[u128]) -> Result<()> {
         if keys.is_empty() {
             return Ok(());

@@ -1,4 +1,5 @@
-//! The file of a journal, which the vault can replace between two operations.
+//! The file of a journal. The vault, which manages encryption at rest, can replace it between two
+//! operations with a copy under the current key.
 
 use crate::sealed_file::{JOURNAL, SealedBackend};
 use crate::{Error, Result, file};

@@ -8,7 +8,7 @@ use vault::{Content, Header, Policy};
 
 pub(crate) const TABLE: TableDefinition<[u8; 32], &[u8]> = TableDefinition::new("blobs");
 pub const VERSION: u8 = 1;
-/// The version of a blob that the vault has sealed.
+/// The version of a blob that the vault has encrypted. `record::seal_bytes` only adds a checksum.
 const SEALED_VERSION: u8 = 2;
 
 pub(crate) fn write(txn: &WriteTransaction, bytes: &[u8]) -> Result<[u8; 32]> {
@@ -19,6 +19,7 @@ pub(crate) fn write(txn: &WriteTransaction, bytes: &[u8]) -> Result<[u8; 32]> {
     Ok(hash)
 }
 
+/// Writes an encrypted blob under the hash of its plaintext, or a plain one if encryption is off.
 pub(crate) fn write_secret(txn: &WriteTransaction, bytes: &[u8], policy: &Policy) -> Result<()> {
     let Some(sealed) = policy.seal(Content::Secret, bytes) else {
         return write(txn, bytes).map(drop);
@@ -67,6 +68,8 @@ impl StoreView {
         }
     }
 
+    /// Returns whether a blob exists and is not encrypted as the vault currently requires of
+    /// secrets.
     pub(crate) fn is_stale_secret(&self, hash: [u8; 32]) -> Result<bool> {
         let Some(stored) = self.txn.open_table(TABLE)?.get(hash)? else { return Ok(false) };
         let header = match open(&hash, stored.value())? {

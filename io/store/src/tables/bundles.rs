@@ -29,7 +29,7 @@ pub(crate) fn write(txn: &WriteTransaction, bundle: &BundleEntry) -> Result<()> 
     Ok(())
 }
 
-/// Removes a bundle, and its blob unless another bundle shares it.
+/// Removes a bundle, and its blob unless another bundle shares it. Returns whether it existed.
 pub(crate) fn remove(txn: &WriteTransaction, version: u64) -> Result<bool> {
     let mut table = txn.open_table(TABLE)?;
     let bundle = match table.remove(version)? {

@@ -25,6 +25,7 @@ pub struct SegmentCount {
     pub count: u64,
 }
 
+/// Returns the form of a key that the record's checksum covers.
 fn key_bytes(finding: FindingId, segment: &str) -> Vec<u8> {
     [&finding.0.to_le_bytes()[..], segment.as_bytes()].concat()
 }
@@ -54,6 +55,7 @@ pub(crate) fn write(txn: &WriteTransaction, counts: &[SegmentCount]) -> Result<u
 pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
     for id in findings {
+        // The empty name sorts first, so the range starts at the finding's first segment.
         let mut segments = Vec::new();
         for entry in table.range((id.0, "")..)? {
             let (key, _) = entry?;

@@ -25,6 +25,8 @@ pub struct EntityState {
     pub epoch: u64,
     /// The checkpoint's sequence number within the epoch.
     pub sequence: u64,
+    /// The ID of the entity that the entry belongs to or, for state that spans shards, a mask of
+    /// the entity groups that have changed it.
     pub owner: u64,
     /// The state, encoded by the `detection` crate.
     pub bytes: Vec<u8>,
@@ -41,6 +43,7 @@ impl EntityState {
     }
 }
 
+/// Returns the form of a key that the record's checksum covers.
 fn key_bytes((workload, kind, key): Key) -> [u8; 13] {
     let mut bytes = [0; 13];
     bytes[..4].copy_from_slice(&workload.to_le_bytes());

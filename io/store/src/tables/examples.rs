@@ -10,6 +10,7 @@ use redb::{ReadableTable, TableDefinition, WriteTransaction};
 pub(crate) const TABLE: TableDefinition<(u128, u32), &[u8]> = TableDefinition::new("examples");
 pub const VERSION: u8 = 1;
 
+/// Returns the form of a key that the record's checksum covers.
 fn key_bytes(id: FindingId, index: u32) -> [u8; 20] {
     let mut key = [0; 20];
     key[..16].copy_from_slice(&id.0.to_le_bytes());
@@ -19,8 +20,8 @@ fn key_bytes(id: FindingId, index: u32) -> [u8; 20] {
 
 /// Writes examples at their indices.
 ///
-/// Indices restart when a finding is resumed, so a replaced example moves to the end if it was the
-/// best evidence for a rule.
+/// Indices are reused when a finding is resumed after a restart, so a write may replace an example.
+/// That one moves to the end if none of the remaining examples is as good evidence for its rules.
 pub(crate) fn write(txn: &WriteTransaction, examples: &[(FindingId, u32, Example)]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
     let mut replaced = Vec::new();

@@ -21,6 +21,7 @@ pub(crate) fn write(txn: &WriteTransaction, exception: &Exception) -> Result<()>
     let mut table = txn.open_table(TABLE)?;
     let id = exception.id().0;
     table.insert(id, record::seal(VERSION, &id.to_le_bytes(), exception)?.as_slice())?;
+    // An error aborts the transaction. Checking afterwards allows a replacement in a full table.
     check_limit("exceptions", table.len()? as usize, MAX_EXCEPTIONS)
 }
 

@@ -53,6 +53,7 @@ pub enum FindingOrder {
 #[derive(Clone, Copy, Debug)]
 pub struct FindingQuery {
     pub order: FindingOrder,
+    /// The minimum severity.
     pub severity: Severity,
     /// Only findings with a verdict at or after this event time.
     pub since: Option<Timestamp>,
@@ -140,6 +141,7 @@ pub(crate) fn oldest(txn: &WriteTransaction, capacity: u64) -> Result<Vec<Findin
 }
 
 /// Returns the bounds of the query within one severity's index range, or `None` if they are empty.
+/// Listings scan backward, so the previous page's last key sets the upper bound.
 fn severity_bounds(query: &FindingQuery, severity: Severity) -> Option<(Bound<Key>, Bound<Key>)> {
     let level = severity.id();
     let low = (level, query.since.map_or(i64::MIN, Timestamp::micros), 0);

@@ -1,5 +1,7 @@
 //! `hits`: (finding, source, sequence number) → the offsets of events that this node has counted,
 //! and `hits_order`: sequence number → (finding, source), for evicting the oldest lists.
+//!
+//! When several nodes may have counted the same events, their lists allow an exact recount.
 
 use crate::{Result, StoreView, record};
 use domain::FindingId;
@@ -18,11 +20,11 @@ pub struct HitList {
     pub finding: FindingId,
     /// The cluster-wide source ID.
     pub source: u64,
-    /// The number of offsets per position in the finding's counters.
+    /// The divisor that converts these offsets to the positions in the finding's range counters.
     pub unit: u64,
-    /// The layout of the site when the records were analyzed.
+    /// Identifies how the site was split into divisions when the records were analyzed.
     pub layout: u16,
-    /// The index of the site or division in that layout.
+    /// The division that analyzed them, from 1, or 0 for the site itself.
     pub index: u8,
     /// The offset of each record, with the number of its verdicts.
     pub records: Vec<(u64, u32)>,

@@ -15,6 +15,7 @@ type Key = (i64, u64);
 pub(crate) const TABLE: TableDefinition<Key, &[u8]> = TableDefinition::new("hours");
 pub const VERSION: u8 = 1;
 
+/// Returns the form of a key that the record's checksum covers.
 fn key_bytes((hour, node): Key) -> [u8; 16] {
     let mut bytes = [0; 16];
     bytes[..8].copy_from_slice(&hour.to_le_bytes());
@@ -26,7 +27,8 @@ fn decode(key: Key, stored: &[u8]) -> Result<HourCounts> {
     record::open("hours", VERSION, &key_bytes(key), stored)
 }
 
-/// Adds the `local` counts and merges those from `peers`.
+/// Adds the `local` counts, which are increments. Those from `peers` are totals, and are merged by
+/// taking the maximum.
 pub(crate) fn write(
     txn: &WriteTransaction,
     local: &[HourCounts],
@@ -84,7 +86,7 @@ impl StoreView {
     }
 
     /// Returns up to `limit` `(hour, node, sum of counts)` tuples following `after`. If
-    /// `inclusive`, starts at `after` itself.
+    /// `inclusive`, starts at `after` itself. Nodes compare these sums to find the hours to fetch.
     pub fn hour_digests(
         &self,
         after: Option<Key>,

@@ -15,6 +15,7 @@ pub(crate) fn write(txn: &WriteTransaction, label: &Label) -> Result<()> {
     let id = label.finding.0;
     let sealed = record::seal(VERSION, &id.to_le_bytes(), label)?;
     table.insert(id, sealed.as_slice())?;
+    // An error aborts the transaction. Checking afterwards allows a replacement in a full table.
     check_limit("labels", table.len()? as usize, MAX_LABELS)
 }
 

@@ -70,12 +70,14 @@ impl Ledger {
 /// The totals of one source.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct LedgerHead {
+    /// The number of entries that are not folded yet.
     entry_count: u64,
     /// The end of the accounted range.
     end: u64,
     folded: Option<LedgerEntry>,
 }
 
+/// Returns the form of a key that the record's checksum covers.
 fn key_bytes(source: &str, end: u64) -> Vec<u8> {
     [source.as_bytes(), &end.to_le_bytes()].concat()
 }

@@ -44,6 +44,7 @@ pub(crate) fn write(txn: &WriteTransaction, matches: &[Match], capacity: u64) ->
 
     for run in matches.chunk_by(|one, next| one.finding == next.finding) {
         let Some(id) = run[0].finding else { continue };
+        // A finding's first match gives it a place in the eviction order.
         if table.range(all_keys(id))?.next().is_none() {
             let next = order.last()?.map_or(0, |(number, _)| number.value() + 1);
             order.insert(next, id.0)?;
@@ -54,7 +55,7 @@ pub(crate) fn write(txn: &WriteTransaction, matches: &[Match], capacity: u64) ->
         }
     }
 
-    // The order still lists the findings that have expired, so it needs the bound too.
+    // Deleting a finding leaves its entry in `order`, so that table needs the bound too.
     while table.len()?.max(order.len()?) > capacity {
         let Some((_, oldest)) = order.pop_first()? else { break };
         clear(&mut table, FindingId(oldest.value()))?;
@@ -103,6 +104,8 @@ impl StoreView {
         // The first key that did not fit. No later one may be on the page.
         let mut cutoff = None;
 
+        // The timelines are merged one by one. A later finding may have earlier events, which then
+        // push the latest ones off the page.
         for &id in findings {
             let keys = after.map_or(all_keys(id), |key| keys_from(id, key.time, key.offset));
             for matched in self.timeline(id, keys)? {
@@ -112,6 +115,7 @@ impl StoreView {
                     break;
                 }
 
+                // `keys` can start slightly too early, so compare with the whole of `after`.
                 if Some(key) > after && !page.contains_key(&key) {
                     bytes += matched.weight();
                     page.insert(key, matched);
@@ -137,7 +141,8 @@ impl StoreView {
             outline.add(&matched?);
         }
 
-        // Every rule has an example, however late it matched.
+        // A rule may first match after those events. Every rule has an example, which locates one
+        // of its matches.
         for example in self.examples(id)? {
             let keys = keys_from(id, example.time, example.position.offset);
             if let Some(matched) = self.stored_matches(keys)?.next() {
@@ -152,7 +157,8 @@ impl StoreView {
         self.stored_matches(first..=*all_keys(FindingId(u128::MAX)).end())
     }
 
-    /// Returns a finding's matches in `keys`. If it has none at all, its examples stand in.
+    /// Returns a finding's matches in `keys`. If it has none at all, as after their eviction, all
+    /// its examples stand in, regardless of `keys`.
     fn timeline(&self, id: FindingId, keys: RangeInclusive<Key>) -> Result<Matches> {
         if self.txn.open_table(TABLE)?.range(all_keys(id))?.next().is_some() {
             return self.stored_matches(keys);
