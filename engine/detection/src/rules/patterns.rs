@@ -91,7 +91,11 @@ impl PatternSet {
     }
 }
 
-/// Lowercases `text`, unless it has one of the [`SPECIAL_CASE_LETTERS`].
+/// The further dashes that `|windash` matches. The patterns have only `-` and `/`, because five
+/// spellings of each dash would multiply their number.
+const TYPOGRAPHIC_DASHES: [char; 3] = ['\u{2013}', '\u{2014}', '\u{2015}'];
+
+/// Lowercases `text`, unless it has one of the [`SPECIAL_CASE_LETTERS`] or [`TYPOGRAPHIC_DASHES`].
 fn lowercase(text: &str) -> Option<String> {
     // Most non-ASCII text is ASCII with a few signs, as in `Microsoft® Windows®`. Only the chunks
     // with such characters are decoded. If lowercasing changes none of them, the faster ASCII
@@ -105,7 +109,7 @@ fn lowercase(text: &str) -> Option<String> {
 
     let mut is_ascii_enough = true;
     for letter in letters.filter(|letter| !letter.is_ascii()) {
-        if SPECIAL_CASE_LETTERS.contains(&letter) {
+        if SPECIAL_CASE_LETTERS.contains(&letter) || TYPOGRAPHIC_DASHES.contains(&letter) {
             return None;
         }
         is_ascii_enough &= letter.to_lowercase().eq([letter]);

@@ -169,3 +169,23 @@ fn window_test_runs_first_and_rejects() {
     RuleIndex::new(vec![prefilter], 0)
         .for_each_candidate(&view, &mut |_| panic!("the rule must not be a candidate"));
 }
+
+#[test]
+fn index_admits_every_dash_that_windash_matches() {
+    let yaml = "title: t\nlogsource: {category: x}\ndetection:\n  s:\n    \
+                Image|windash|contains: ' -enc'\n  condition: s\n";
+    let rule = rsigma_parser::parse_sigma_yaml(yaml).unwrap().rules.remove(0);
+    let index = RuleIndex::new(vec![Prefilter::from_detections(&rule.detection)], 0);
+    let window = WindowValues::default();
+
+    for dash in ['-', '/', '\u{2013}', '\u{2014}', '\u{2015}'] {
+        let mut event = event(&[0, 0], None, 0);
+        event.extra[0].1 = Value::Text(format!("powershell {dash}enc").into());
+        let view = EventView::new(&event, &window, &[]);
+        assert!(evaluate_rule(&compile_rule(&rule).unwrap(), &view).is_some());
+
+        let mut candidates = 0;
+        index.for_each_candidate(&view, &mut |_| candidates += 1);
+        assert_eq!(candidates, 1, "{dash}");
+    }
+}
