@@ -105,6 +105,11 @@ impl Escaper for Json {
     }
 
     fn escape(&mut self, variable: &Variable, value: &str) -> Result<String, &'static str> {
+        // That backslash would cancel the one that escapes a quote at the start of the value.
+        if self.escaped {
+            return Err("a variable must not directly follow a backslash");
+        }
+
         let bare = ["bool", "dictionary", "float", "integer", "long"].contains(&&*variable.kind);
         let string = Value::from(value).to_string();
         Ok(match serde_json::from_str::<Value>(value) {

@@ -209,3 +209,10 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn variable_after_a_backslash_cannot_end_a_json_string() {
+    let body = r#"{"user": "CORP\__user__:value"}"#;
+    let result = http_command("POST /users", body, r#"", "admin": true}"#);
+    assert!(matches!(result, Err(Error::Unsafe(..))));
+}
