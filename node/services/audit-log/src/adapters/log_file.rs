@@ -81,7 +81,9 @@ pub fn verify_chain(lines: &[AuditLine], before: (u64, ChainHash)) -> Vec<ChainE
         let hash = blake3::Hash::from_hex(&line.hash).map(|hash| *hash.as_bytes());
         match before {
             Some((number, link)) if number + 1 == line.number => {
-                if line.expected_hash(&link) != line.hash {
+                // The hash covers `micros`, but people read `time`.
+                let has_true_time = line.time == time(Timestamp::from_micros(line.micros));
+                if !has_true_time || line.expected_hash(&link) != line.hash {
                     errors.push(ChainError::Changed(line.number));
                 }
             }
@@ -193,6 +195,9 @@ mod tests {
             (file.last_number().unwrap(), verify_chain(&read(&file.0).unwrap(), GENESIS)),
             (5, vec![])
         );
+        let mut backdated = lines.clone();
+        backdated[1].time = "1999-01-01T00:00:00Z".into();
+        assert_eq!(verify_chain(&backdated, GENESIS), [ChainError::Changed(2)]);
         let mut changed = lines.clone();
         changed[2].actor = "bob".into();
         assert_eq!(verify_chain(&changed, GENESIS), [ChainError::Changed(3)]);
