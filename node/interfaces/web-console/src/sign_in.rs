@@ -13,10 +13,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Returns `to` if it is a path on this origin and `/` otherwise, which prevents open redirects.
-/// Browsers read `//host` and `/\host` as another origin.
+/// Browsers read `//host` and `/\host` as another origin, and remove tabs and line breaks first.
 pub fn safe_redirect(to: Option<&str>) -> &str {
-    to.filter(|to| to.starts_with('/') && !to.starts_with("//") && !to.contains(['\\', '\r', '\n']))
-        .unwrap_or("/")
+    to.filter(|to| {
+        to.starts_with('/') && !to.starts_with("//") && !to.contains(['\\', '\t', '\r', '\n'])
+    })
+    .unwrap_or("/")
 }
 
 /// Serves the sign-in page, which is also the OIDC redirect URI.
@@ -123,6 +125,7 @@ mod tests {
     fn external_redirects_are_rejected() {
         let to = |to: &str| safe_redirect(Some(to)).to_owned();
         assert_eq!(to("/threats?view=open"), "/threats?view=open");
+        assert_eq!(to("/\t/evil.example"), "/");
         for other in ["https://evil.example", "//evil.example", "/\\evil.example", "/a\r\nb"] {
             assert_eq!(to(other), "/", "{other}");
         }
