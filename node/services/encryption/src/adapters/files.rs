@@ -67,12 +67,13 @@ pub(crate) fn list(data: &Path, archive: &Path, listing: &mut Listing) -> Result
     Ok(())
 }
 
-/// Returns whether a file is the archive's list of gaps or is named after a segment, whose ID
-/// begins with 16 digits and a dash.
+/// Returns whether a file is the archive's list of gaps or its inventory, or is named after a
+/// segment, whose ID begins with 16 digits and a dash.
 fn is_archive_file(path: &Path) -> bool {
     let name = path.file_name().and_then(OsStr::to_str).unwrap_or_default();
     let time = name.split_once('-').map(|(time, _)| time);
     name.starts_with("gaps.")
+        || name.starts_with("inventory.v1")
         || time.is_some_and(|time| time.len() == 16 && time.parse::<u64>().is_ok())
 }
 
@@ -101,4 +102,17 @@ pub(crate) fn check_space(path: &Path) -> Result<(), Error> {
 /// Returns a form of a directory's path that can be compared.
 pub(crate) fn resolve(dir: &Path) -> PathBuf {
     dir.canonicalize().unwrap_or_else(|_| dir.to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn migration_covers_the_archives_own_files_only() {
+        for name in ["gaps.json", "inventory.v1", "1767600000000000-eu-1.parquet"] {
+            assert!(is_archive_file(Path::new(name)), "{name}");
+        }
+        assert!(!is_archive_file(Path::new("inventory.csv")));
+    }
 }
