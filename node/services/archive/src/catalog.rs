@@ -177,9 +177,7 @@ impl Catalog {
 
         let Listing { entries, unreadable } = self.read_directory()?;
         self.load_inventory();
-        let saved = self.dir.read(HISTORY.stem, HISTORY.extension).ok();
-        let saved: History =
-            saved.and_then(|json| serde_json::from_slice(&json).ok()).unwrap_or_default();
+        let saved = self.read_history();
 
         let mut state = lock(&self.state);
         let recent = std::mem::replace(&mut state.history, saved.clone());
@@ -199,6 +197,24 @@ impl Catalog {
             self.add_unwritten(times);
         }
         Ok(())
+    }
+
+    /// Reads the saved history. If it is damaged, records of any earlier time may be missing.
+    fn read_history(&self) -> History {
+        let parsed = match self.dir.read(HISTORY.stem, HISTORY.extension) {
+            Ok(json) => serde_json::from_slice(&json).map_err(reason),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
+                return History::default();
+            }
+            Err(error) => Err(reason(error)),
+        };
+
+        parsed.unwrap_or_else(|error| {
+            tracing::warn!(%error, "the archive's list of gaps is unreadable");
+            let past = TimeRange { to: host::clock::wall(), ..TimeRange::ALL };
+            self.add_gap("the list of missing records was unreadable", past);
+            History::default()
+        })
     }
 
     /// Describes the journals and segments, loads the gap marker, and deletes what a crash left.

@@ -201,3 +201,12 @@ fn search_converts_only_the_end_of_a_growing_journal() {
     }
     assert!(std::sync::Arc::ptr_eq(&oldest_pieces[0], &oldest_pieces[2]));
 }
+
+#[test]
+fn unreadable_history_of_gaps_is_a_gap_itself() {
+    let dir = tempfile::tempdir().unwrap();
+    assert!(open(dir.path()).gaps().is_empty());
+
+    std::fs::write(dir.path().join("gaps.json"), "{").unwrap();
+    assert_eq!(open(dir.path()).gaps().len(), 1);
+}
