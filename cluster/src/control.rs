@@ -1,4 +1,4 @@
-//! The RPC protocol of [`Lane::Control`](crate::transport::Lane::Control), and its client
+//! The RPC protocol of [`Lane::Control`], and its client
 //! functions.
 
 use crate::BoxFuture;

@@ -1,5 +1,5 @@
 //! Bounds the local wall clock by the clocks of the peers. Nodes reject stamps that are too far in
-//! the future ([`MAX_SKEW_SECS`](crate::clock::MAX_SKEW_SECS)), so without this a node with a fast
+//! the future ([`MAX_SKEW_SECS`]), so without this a node with a fast
 //! clock could not replicate its acknowledged writes, and one with a slow clock would reject all
 //! updates.
 //!

@@ -209,7 +209,7 @@ impl Monitor {
         Some(WindowAlert { entity: suspect.clone(), class, example })
     }
 
-    /// Returns a signal if the `scores` fall short of the threshold by less than [`SIGNAL_MARGIN`].
+    /// Returns a signal if the `scores` fall short of the threshold by less than `SIGNAL_MARGIN`.
     /// Its strength runs from 1 at the margin to 10 just below the threshold.
     pub fn weak_signal(
         &self,

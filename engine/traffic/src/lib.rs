@@ -1,10 +1,10 @@
 //! Synthetic network, authentication and host logs of a fictional office, with labelled attacks.
 //!
 //! A [`Scenario`] describes the simulation, [`Traffic`] yields its records in event-time order, and
-//! [`writers`] format them as Zeek, Suricata, syslog, CSV, Windows and auditd logs. [`throughput`]
-//! generates bare connections in bulk for benchmarks, and [`corruption`] damages logs for parser
-//! tests. [`services`] generates ordinary days of cloud, identity and web logs. All output is a
-//! function of the seed.
+//! [`writers`] format them as Zeek, Suricata, syslog, CSV, Windows and auditd logs.
+//! [`throughput()`] generates bare connections in bulk for benchmarks, and [`corruption`] damages
+//! logs for parser tests. [`services`] generates ordinary days of cloud, identity and web logs. All
+//! output is a function of the seed.
 //!
 //! The crate opens no files, reads no clocks and produces no packets. Except in the web server's
 //! access log, it deliberately omits internet background noise such as unlabelled scans, so that

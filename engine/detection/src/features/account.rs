@@ -1,6 +1,6 @@
 //! Per-account state: logon failures, usual hosts, sources and hours, and accumulated risk.
 //!
-//! Risk grows with unusual logons and halves every [`RISK_HALF_LIFE`]. Only observations that are
+//! Risk grows with unusual logons and halves every `RISK_HALF_LIFE`. Only observations that are
 //! less than 50% likely for this account count, so accounts that roam or are active around the
 //! clock accumulate none.
 //!

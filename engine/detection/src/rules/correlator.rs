@@ -30,7 +30,7 @@ pub enum FieldValue {
     Bool(bool),
     Int(i64),
     Float(f64),
-    /// At most [`MAX_FIELD_TEXT_BYTES`], plus a hash if it was truncated.
+    /// At most `MAX_FIELD_TEXT_BYTES`, plus a hash if it was truncated.
     Text(Text),
 }
 

@@ -3,7 +3,7 @@
 //! on the list of formats.
 //!
 //! A format parses one record at a time. JSON formats recognize a record by its members in
-//! `claims`, and other formats by its bytes in `sniff`. Header state is in [`Headers`].
+//! `claims`, and other formats by its bytes in `sniff`. Header state is in `Headers`.
 
 pub(crate) mod auditd;
 pub(crate) mod clock;

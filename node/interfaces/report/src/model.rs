@@ -323,7 +323,7 @@ impl RunReport {
         Loss::ALL.iter().filter_map(|kind| Some((*kind, *self.losses.get(kind.name())?)))
     }
 
-    /// Returns the findings in the order of [`rank`].
+    /// Returns the findings in the order of `rank`.
     pub fn ranked(&self) -> Vec<&Finding> {
         let mut all: Vec<&Finding> = self.findings.iter().collect();
         rank(&mut all);

@@ -89,7 +89,7 @@ pub struct ReportData {
     pub findings: BTreeMap<FindingId, Finding>,
     pub examples: ExampleStore,
     pub filings: domain::Filings,
-    /// A finite run's counts by hour of event time, limited to the latest [`MAX_HOURLY_COUNTS`].
+    /// A finite run's counts by hour of event time, limited to the latest `MAX_HOURLY_COUNTS`.
     pub hours: BTreeMap<(i64, CounterKind), u64>,
 }
 

@@ -253,7 +253,7 @@ impl SiteChoice {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SiteTarget {
     pub workload: u32,
-    /// The [slice](super::ledger) under which the site records its sources.
+    /// The slice under which the site records its sources.
     pub slice: u32,
     pub is_replay: bool,
 }

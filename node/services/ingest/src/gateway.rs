@@ -1,8 +1,8 @@
 //! The entry point for records that senders push: HTTP requests, syslog and NATS messages.
 //!
 //! Such records have no enclosing file, so the gateway supplies the missing context: a position
-//! that lets the data path recognize a retry ([`streams`]), and the table headers that arrived in
-//! earlier requests ([`headers`]).
+//! that lets the data path recognize a retry (`streams`), and the table headers that arrived in
+//! earlier requests (`headers`).
 
 mod headers;
 mod semaphores;

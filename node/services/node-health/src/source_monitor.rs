@@ -1,7 +1,7 @@
 //! Watches the log sources of a cluster for silence.
 //!
 //! Each node counts what it receives. The node with the lease for `sources` regularly merges those
-//! counts into one [table](table::SourceTable) and sends it to all nodes, which store it. From
+//! counts into one table and sends it to all nodes, which store it. From
 //! there the outages reach the notification channels, which remember what they have delivered.
 
 mod status;

@@ -2,7 +2,7 @@
 //!
 //! A run's state is stored in the control log. The node that owns the shard of the run's ID
 //! performs its effects, and always commits the run's progress before any external change
-//! ([`stored`]). A run therefore resumes after a node failure, and first checks which actions
+//! (`stored`). A run therefore resumes after a node failure, and first checks which actions
 //! already took effect. A partitioned region cannot commit, so it performs no actions.
 //!
 //! Users can send requests to any node. Their answers update the stored state, which the owner

@@ -23,7 +23,7 @@ pub(crate) const REPORT_BYTES: usize = 256 << 10;
 /// The size to which reports shrink on a line that is too slow for larger ones.
 pub(crate) const MIN_REPORT_BYTES: usize = 2 << 10;
 
-/// The largest report that a node accepts: [`REPORT_BYTES`] and one finding with large examples.
+/// The largest report that a node accepts: `REPORT_BYTES` and one finding with large examples.
 pub const MAX_REPORT_BYTES: usize = 4 << 20;
 
 /// An edge node's description of itself.

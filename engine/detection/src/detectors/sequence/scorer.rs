@@ -28,7 +28,7 @@ struct CacheEntry {
     state: LstmState,
 }
 
-/// A set-associative LRU cache of entity states, which grows up to [`CACHED_ENTITIES`].
+/// A set-associative LRU cache of entity states, which grows up to `CACHED_ENTITIES`.
 #[derive(Clone, Debug)]
 pub struct StateCache {
     sets: Vec<Vec<CacheEntry>>,

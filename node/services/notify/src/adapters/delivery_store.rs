@@ -122,7 +122,7 @@ impl DeliveryStore {
         sealed::append(&path, update.lines().as_bytes(), false).map_err(io_error(&path))
     }
 
-    /// Deletes the state of removed channels, sparing files younger than [`ORPHAN_GRACE`].
+    /// Deletes the state of removed channels, sparing files younger than `ORPHAN_GRACE`.
     pub fn retain(&self, exists: impl Fn(&str) -> bool) {
         let mut compact_at = lock(&self.compact_at);
         for file in fs::read_dir(&self.dir).into_iter().flatten().flatten() {
