@@ -313,7 +313,7 @@ pub fn capabilities<'a>(
 /// Minimum timeout per node, even if others remain: one handshake over the slowest link.
 const MIN_ATTEMPT_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// What went wrong during a search for the leader.
+/// The errors of a search for the leader.
 struct FailedAttempts {
     was_redirected: bool,
     refusal: Option<String>,

@@ -106,7 +106,7 @@ impl CheckResult {
     }
 }
 
-/// What the journal has about one playbook run.
+/// The journal's record of one playbook run.
 #[derive(Default)]
 struct PlaybookRun {
     history: Vec<PlaybookEvent>,

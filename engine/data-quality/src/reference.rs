@@ -70,7 +70,7 @@ struct KindStats {
     present: [u32; FIRST_EXTRA + MAX_EXTRA_FIELDS],
 }
 
-/// How often one field is missing from the record kinds in which it is checked.
+/// The rate at which one field is missing from the record kinds in which it is checked.
 struct PresenceStats {
     records: usize,
     missing: usize,

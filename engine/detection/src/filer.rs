@@ -30,7 +30,7 @@ pub struct Filer {
     unnamed: BTreeMap<(Host, FindingId), Option<SiteId>>,
     /// The complete filings of the open findings.
     filings: Filings,
-    /// What has been filed since the last `take_changed`.
+    /// The filings that have changed since the last `take_changed`.
     changed: Filings,
 }
 

@@ -60,7 +60,7 @@ pub enum Connective {
     Not,
 }
 
-/// What an expression inherits from those around it. The default is the top level.
+/// The context that an expression inherits from those around it. The default is the top level.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Scope<'a> {
     pub depth: usize,

@@ -15,7 +15,7 @@ const MAX_KEYS: usize = 1_000_000;
 /// closed, which is detected by this line not being the last record.
 const END: &str = "#end";
 
-/// What the rows of a table describe.
+/// The subject of a table's rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Subject {
     Host,

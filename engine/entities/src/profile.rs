@@ -60,8 +60,8 @@ pub(crate) struct Profile {
     pub own: Levels,
     /// The levels that columns must exceed to be checked again in this hour.
     triggers: Levels,
-    /// How far the columns together must exceed their baselines to be scored again in this hour, as
-    /// the Euclidean length of their excesses.
+    /// The margin by which the columns together must exceed their baselines to be scored again in
+    /// this hour, as the Euclidean length of their excesses.
     pub min_length: f32,
     /// A bit for each hour of the day that is usual for the entity.
     pub usual_hours: u32,

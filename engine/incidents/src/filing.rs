@@ -29,7 +29,7 @@ pub(crate) fn key(group: &Incident) -> Option<IncidentId> {
     group.id.parse().ok()
 }
 
-/// How an incident relates to a group that has some of its findings.
+/// The relation of an incident to a group that has some of its findings.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Placement {
     /// The group is its only one, or its home.

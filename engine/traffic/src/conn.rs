@@ -59,7 +59,7 @@ impl FlowShape {
     }
 }
 
-/// What one side of a UDP flow sends.
+/// The traffic of one side of a UDP flow.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Datagrams {
     pub packets: u64,

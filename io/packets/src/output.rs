@@ -15,7 +15,7 @@ pub(crate) const MAX_SORTED_DURATION: i64 = 300 * SECOND;
 /// The longest time without a packet after which a flow is still open.
 pub(crate) const MAX_IDLE_TIME: i64 = 300 * SECOND;
 
-/// How long a record is held back. By then, every flow that sorts before it has ended.
+/// The time for which a record is held back. By then, every flow that sorts before it has ended.
 pub(crate) const DELAY: i64 = MAX_SORTED_DURATION + MAX_IDLE_TIME;
 
 /// The memory of a queued line apart from its text.

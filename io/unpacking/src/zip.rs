@@ -39,7 +39,7 @@ const XZ: u16 = 95;
 
 const NO_SIZES: &str = "unreadable (file sizes are missing; extract it first with unzip)";
 
-/// How the data of the current file is read.
+/// The method of reading the current file's data.
 enum Method {
     /// The bytes are passed on as they are. The caller decompresses bzip2, zstd and xz itself.
     Stored,

@@ -12,7 +12,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
     check,
 };
 
-/// What clients were promised, and what the disks hold.
+/// The acknowledged requests and the verdicts on disk.
 struct Ledgers {
     /// By source: the last acknowledged offset, and the journal entry that acknowledged it.
     acknowledged: BTreeMap<u32, (u64, usize)>,

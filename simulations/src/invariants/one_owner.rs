@@ -41,7 +41,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     CheckResult::Held(1)
 }
 
-/// How many workloads had an active owner after healing.
+/// The number of workloads that had an active owner after healing.
 struct Ownership {
     peak: u32,
     /// The shortfall that lasts until the end, if any.

@@ -205,7 +205,7 @@ fn bootstrap_node(plan: &Plan) -> usize {
     voters.min_by_key(|other| plan.draw(BOOTSTRAP_STREAM, *other as u64, 0)).unwrap_or_default()
 }
 
-/// How far a cluster has formed.
+/// The progress of a cluster's formation.
 #[derive(Default)]
 struct Readiness {
     /// The number of nodes that know all members and voters.

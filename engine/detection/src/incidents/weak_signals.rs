@@ -13,8 +13,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 /// The ATT&CK tactics that make an intrusion. Administration alone often shows three.
 const MIN_TACTICS: usize = 4;
 
-/// How many of those tactics must come from findings and not only from signals, because one unusual
-/// activity can give signals of several classes.
+/// The number of those tactics that must come from findings and not only from signals, because one
+/// unusual activity can give signals of several classes.
 const MIN_FINDING_TACTICS: usize = 2;
 
 pub(super) const WINDOW_SECS: f64 = 7.0 * 86_400.0;

@@ -163,7 +163,7 @@ fn program_info(file: &str) -> Option<ProgramInfo> {
     Some(ProgramInfo { file, original, description })
 }
 
-/// What an executable says about itself.
+/// The metadata embedded in an executable.
 pub(super) struct VersionResource {
     pub version: String,
     pub description: String,

@@ -114,7 +114,7 @@ impl AnalysisRequest {
     }
 }
 
-/// What remains of an [`AnalysisRequest`] once its records have become lines.
+/// The remaining fields of an [`AnalysisRequest`] once its records have become lines.
 #[derive(Default)]
 struct RequestContext {
     user: Option<String>,

@@ -103,7 +103,7 @@ fn is_open(record: &ReplicatedFinding) -> bool {
 const BUILT_IN: [&str; 7] =
     ["system", "local service", "network service", "root", "localhost", "127.0.0.1", "::1"];
 
-/// What a name in a finding stands for. Only the kinds up to `Domain` relate incidents.
+/// The kind of a name in a finding. Only the kinds up to `Domain` relate incidents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum NameKind {
     Account,

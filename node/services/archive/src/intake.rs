@@ -25,7 +25,7 @@ enum Destination {
     Unknown,
 }
 
-/// What became of an [`Append`] that was offered to the writer.
+/// The outcome of an [`Append`] that was offered to the writer.
 enum WriteOutcome {
     Replied {
         is_durable: bool,

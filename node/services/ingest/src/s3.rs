@@ -19,8 +19,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 use unpacking::{Source, Unpacked};
 
-/// How far before the newest read object a listing still looks. An object is dated at the start of
-/// its upload, so it may appear after newer ones.
+/// The period before the newest read object that a listing still covers. An object is dated at the
+/// start of its upload, so it may appear after newer ones.
 const OVERLAP_SECS: i64 = 3_600;
 
 /// The objects that one listing queues. The remaining ones wait for the next.

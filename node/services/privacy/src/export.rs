@@ -95,7 +95,7 @@ impl Preview {
     }
 }
 
-/// How a finding relates to a subject.
+/// The relation of a finding to a subject.
 #[derive(PartialEq)]
 enum Relation {
     About,

@@ -89,7 +89,7 @@ fn actuator_undo(task: &ActuatorTask) -> String {
     }
 }
 
-/// What an approval would trigger, and what an undo would do about it.
+/// The effects of an approval, and those of undoing it.
 #[derive(Default)]
 struct Consequences {
     plan: Vec<String>,

@@ -50,7 +50,7 @@ pub(crate) struct Pending {
     version: Version,
 }
 
-/// What a scan needs to know of a finding.
+/// The fields of a finding that a scan needs.
 struct Summary {
     id: FindingId,
     severity: Severity,

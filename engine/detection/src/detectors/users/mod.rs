@@ -113,7 +113,7 @@ pub struct Users {
     params: UsersParams,
 }
 
-/// What one compared column says about whether the account acts like itself.
+/// The evidence of one compared column on whether the account acts like itself.
 struct ColumnEvidence {
     /// Index among the categories.
     category: usize,

@@ -17,7 +17,7 @@ pub struct SyslogFramer {
     too_long: u64,
 }
 
-/// What remains to be skipped of an oversized message.
+/// The rest of an oversized message, which must be skipped.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 enum Discard {
     #[default]

@@ -37,7 +37,7 @@ const MAX_ROUND_SECS: f64 = 6.0;
 /// The reports of the reachable nodes, by name.
 pub type Reports = BTreeMap<String, ActivityReport>;
 
-/// How regularly a source sends. Only one with `MIN_ARRIVALS` has a rhythm, and can be silent.
+/// The regularity of a source. Only one with `MIN_ARRIVALS` has a rhythm, and can be silent.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 struct Rhythm {
     /// The number of arrivals, not counting those that closely follow a counted one.

@@ -126,7 +126,7 @@ impl Peers {
     }
 }
 
-/// How widely recent packets are spread over peers.
+/// The spread of recent packets over peers.
 #[derive(Clone, Copy)]
 struct Spread {
     peers: f32,
