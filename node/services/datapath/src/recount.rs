@@ -28,6 +28,9 @@ use std::time::Duration;
 use store::{HitList, Store};
 use tokio::time::sleep;
 
+/// The retry delay from which failures are logged. Earlier ones are usual while a node restarts.
+const WARNING_DELAY: Duration = Duration::from_secs(60);
+
 /// The overlaps of all findings, by finding and source.
 type Tasks = BTreeMap<(FindingId, u64), Task>;
 
@@ -118,6 +121,12 @@ impl Recounter {
                 Some(()) => None,
                 None => Some(self.clock.now() + task.delay),
             };
+            if task.due.is_some() && task.delay >= WARNING_DELAY {
+                tracing::warn!(
+                    %finding,
+                    "a finding's count is an estimate; some offsets are unavailable"
+                );
+            }
             task.delay = RECOUNT_RETRY_INTERVAL.min(2 * task.delay);
         }
     }
