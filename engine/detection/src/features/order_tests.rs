@@ -120,6 +120,25 @@ fn long_connections_count_in_start_and_end_order() {
 }
 
 #[test]
+fn sweep_across_the_top_of_an_hour_is_not_its_own_baseline() {
+    const TOP_OF_HOUR: f64 = 2_800.0;
+    let contact = |start: f64, number: u8| {
+        let mut event = event(start + f64::from(number), 1, 0, flow(0.1, 100));
+        let host = Host::parse(&format!("10.0.1.{number}"));
+        event.dst = Some(Endpoint { host, port: Some(445) });
+        event
+    };
+
+    let mut log: Vec<Event> = (0..20).map(|number| contact(TOP_OF_HOUR - 12.0, number)).collect();
+    assert_eq!(last(&log).get(W::AdminBaseline), 0.0);
+
+    // The same first hour is a baseline for the next day.
+    log.truncate(12);
+    log.push(contact(TOP_OF_HOUR + 86_400.0, 0));
+    assert!(last(&log).get(W::AdminBaseline) >= 10.0);
+}
+
+#[test]
 fn event_ending_long_before_watermark_is_late() {
     let at = |start, seconds| event(start, 1, 1, flow(seconds, 1));
     let mut state = CrossShardState::default();

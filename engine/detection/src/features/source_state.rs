@@ -69,6 +69,16 @@ impl HourlySum {
     pub const fn baseline(&self) -> f32 {
         self.mean
     }
+
+    /// Returns the baseline for a sliding window whose count is `in_window`.
+    ///
+    /// It is 0 while the window still holds most of the only earlier hour. Otherwise, a first burst
+    /// that crosses the top of an hour would be compared with its own beginning.
+    pub fn baseline_for_window(&self, in_window: f32) -> f32 {
+        let from_earlier_hours = in_window - self.sum;
+        let is_same_burst = self.hours == 1.0 && from_earlier_hours > self.mean / 2.0;
+        if is_same_burst { 0.0 } else { self.mean }
+    }
 }
 
 /// Number of event classes that have tokens: flow, DNS, HTTP, TLS and authentication.

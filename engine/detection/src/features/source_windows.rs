@@ -112,8 +112,11 @@ fn set_flow_fields(source: &SourceState, window: &mut WindowValues) {
     window.raise(WindowField::SrcFailed10m, source.failed_long.total());
     window.set(WindowField::SrcBytesOut1h, source.compact.bytes_out.current());
     window.set(WindowField::SrcBytesOutBaseline, source.compact.bytes_out.baseline());
-    window.set(WindowField::AdminHosts1h, source.admin.estimate());
-    window.set(WindowField::AdminBaseline, source.compact.admin_hosts.baseline());
+
+    let admin_hosts = source.admin.estimate();
+    let admin_baseline = source.compact.admin_hosts.baseline_for_window(admin_hosts);
+    window.set(WindowField::AdminHosts1h, admin_hosts);
+    window.set(WindowField::AdminBaseline, admin_baseline);
 }
 
 /// Updates the DNS windows and writes their values to `window`.
