@@ -31,6 +31,11 @@ impl Coverage {
         before.is_some_and(|(_, end)| offset < *end)
     }
 
+    /// Returns the ranges of these sources.
+    pub fn of_sources(&self, sources: impl Iterator<Item = u64>) -> Self {
+        Self(sources.filter_map(|source| Some((source, self.0.get(&source)?.clone()))).collect())
+    }
+
     /// Adds `start..end` and returns the parts that were missing.
     pub fn insert(&mut self, source: u64, start: u64, end: u64) -> Vec<(u64, u64)> {
         if start >= end {
