@@ -5,8 +5,11 @@
 //! Only sufficient statistics are stored. They determine the parameters and can absorb more rows.
 //! Fast scoring is in `density`, and categories are handled in the parent module.
 
+mod row_cache;
+
 use super::special::digamma;
 use domain::entropy::Rng;
+use row_cache::RowCache;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
@@ -61,13 +64,13 @@ impl MixtureStatistics {
         Self { columns, rows: vec![0.0; components], sum: zeros.clone(), squares: zeros }
     }
 
-    fn add(&mut self, component: usize, share: f64, row: &[f64]) {
-        self.rows[component] += share;
+    fn add(&mut self, component: usize, row: &[f64]) {
+        self.rows[component] += 1.0;
         let start = component * self.columns;
         let sums = self.sum[start..].iter_mut().zip(&mut self.squares[start..]);
         for (value, (sum, square)) in row.iter().zip(sums) {
-            *sum += share * value;
-            *square += share * value * value;
+            *sum += value;
+            *square += value * value;
         }
     }
 
@@ -219,34 +222,92 @@ impl Mixture {
 
     /// Returns the statistics of `rows` under this mixture and their mean log-likelihood.
     pub fn e_step(&self, rows: &[f64]) -> (MixtureStatistics, f64) {
+        crate::simd::vectorized(
+            #[inline(always)]
+            || self.run_e_step(rows),
+        )
+    }
+
+    #[inline(always)]
+    fn run_e_step(&self, rows: &[f64]) -> (MixtureStatistics, f64) {
         let components = self.weight.len();
         let base: Vec<f64> =
             (0..components).map(|component| self.log_constant(component)).collect();
-
-        let mut statistics = MixtureStatistics::new(components, self.width);
-        let mut parts = vec![0.0; components];
-        let mut likelihood = 0.0;
         let means = by_column(&self.columns, self.width, |column| column.mean);
         let variances = by_column(&self.columns, self.width, |column| column.variance);
 
+        let mut cache = RowCache::<SoftAssignment>::new(self.width);
+        let mut sums = ColumnSums::new(components, self.width);
+        let mut likelihood = 0.0;
         for row in rows.chunks_exact(self.width) {
-            parts.fill(0.0);
-            for ((value, means), variances) in row.iter().zip(&means).zip(&variances) {
-                for ((distance, mean), variance) in parts.iter_mut().zip(means).zip(variances) {
-                    *distance += (value - mean) * (value - mean) / variance;
+            let assignment = cache.get_or_compute(row, |assignment| {
+                let parts = &mut assignment.responsibilities;
+                parts.clear();
+                parts.resize(components, 0.0);
+                for ((value, means), variances) in row.iter().zip(&means).zip(&variances) {
+                    for ((distance, mean), variance) in parts.iter_mut().zip(means).zip(variances) {
+                        *distance += (value - mean) * (value - mean) / variance;
+                    }
                 }
-            }
+                assignment.log_likelihood = Self::responsibilities(&base, parts);
+            });
 
-            likelihood += Self::responsibilities(&base, &mut parts);
-            for (component, &part) in parts.iter().enumerate() {
-                if part > 0.0 {
-                    statistics.add(component, part, row);
-                }
-            }
+            likelihood += assignment.log_likelihood;
+            sums.add(&assignment.responsibilities, row);
         }
 
         let count = (rows.len() / self.width).max(1);
-        (statistics, likelihood / count as f64)
+        (sums.into_statistics(), likelihood / count as f64)
+    }
+}
+
+/// One row's share in each component.
+#[derive(Clone, Default)]
+struct SoftAssignment {
+    responsibilities: Vec<f64>,
+    log_likelihood: f64,
+}
+
+/// [`MixtureStatistics`] in column-major order, so that a row is added to all components at once.
+struct ColumnSums {
+    rows: Vec<f64>,
+    sum: Vec<Vec<f64>>,
+    squares: Vec<Vec<f64>>,
+}
+
+impl ColumnSums {
+    fn new(components: usize, columns: usize) -> Self {
+        let zeros = vec![vec![0.0; components]; columns];
+        Self { rows: vec![0.0; components], sum: zeros.clone(), squares: zeros }
+    }
+
+    /// Adds `row` to each component, weighted by its entry in `shares`.
+    #[inline(always)]
+    fn add(&mut self, shares: &[f64], row: &[f64]) {
+        for (rows, share) in self.rows.iter_mut().zip(shares) {
+            *rows += share;
+        }
+        for ((&value, sums), squares) in row.iter().zip(&mut self.sum).zip(&mut self.squares) {
+            for ((&share, sum), square) in shares.iter().zip(sums).zip(squares) {
+                *sum += share * value;
+                *square += share * value * value;
+            }
+        }
+    }
+
+    fn into_statistics(self) -> MixtureStatistics {
+        let components = self.rows.len();
+        let transpose = |columns: &[Vec<f64>]| {
+            (0..components)
+                .flat_map(|component| columns.iter().map(move |column| column[component]))
+                .collect()
+        };
+        MixtureStatistics {
+            columns: self.sum.len(),
+            sum: transpose(&self.sum),
+            squares: transpose(&self.squares),
+            rows: self.rows,
+        }
     }
 }
 
@@ -292,26 +353,36 @@ fn assign_to_centres(rows: &[f64], width: usize, centres: &[f64]) -> MixtureStat
     let columns = by_column(centres, width, |value| *value);
     let mut statistics = MixtureStatistics::new(components, width);
     let mut distances = vec![0.0; components];
+    let mut cache = RowCache::<usize>::new(width);
 
     for row in rows.chunks_exact(width) {
-        distances.fill(0.0);
-        for (value, column) in row.iter().zip(&columns) {
-            for (distance, centre) in distances.iter_mut().zip(column) {
-                *distance += (value - centre) * (value - centre);
-            }
-        }
-
-        let mut nearest = 0;
-        let mut min_distance = f64::INFINITY;
-        for (component, &distance) in distances.iter().enumerate() {
-            if distance < min_distance {
-                nearest = component;
-                min_distance = distance;
-            }
-        }
-        statistics.add(nearest, 1.0, row);
+        let nearest = cache.get_or_compute(row, |nearest| {
+            *nearest = nearest_centre(row, &columns, &mut distances);
+        });
+        statistics.add(*nearest, row);
     }
     statistics
+}
+
+/// Returns the index of the centre that is nearest to `row`. `columns` holds the centres in
+/// column-major order, and `distances` is scratch space with an entry for each.
+fn nearest_centre(row: &[f64], columns: &[Vec<f64>], distances: &mut [f64]) -> usize {
+    distances.fill(0.0);
+    for (value, column) in row.iter().zip(columns) {
+        for (distance, centre) in distances.iter_mut().zip(column) {
+            *distance += (value - centre) * (value - centre);
+        }
+    }
+
+    let mut nearest = 0;
+    let mut min_distance = f64::INFINITY;
+    for (component, &distance) in distances.iter().enumerate() {
+        if distance < min_distance {
+            nearest = component;
+            min_distance = distance;
+        }
+    }
+    nearest
 }
 
 /// Returns the statistics after a few k-means iterations.
