@@ -84,7 +84,8 @@ impl Voters {
             |(row, column): (usize, usize)| rows.get(row).map_or(0.0, |excesses| excesses[column]);
         let matrix = Array2::from_shape_fn(shape, value);
 
-        let forest = Forest::fit(matrix.view(), seed).ok().filter(|_| rows.len() >= MIN_PEAKS);
+        let forest =
+            if rows.len() >= MIN_PEAKS { Forest::fit(matrix.view(), seed).ok() } else { None };
         let mut voters = Self {
             forest: forest.map(|forest| SharedForest(Arc::new(forest))),
             subspace: Subspace::fit(matrix.view(), kind.width() / COLUMNS_PER_COMPONENT),

@@ -169,16 +169,19 @@ impl Tree {
     /// Fills `expected` from the leaves up.
     fn compute_expected(&mut self) {
         for position in (1..SLOTS).rev() {
+            // Most positions are at or below a leaf, where all slots have the same length.
+            if !self.nodes[position].threshold.is_finite() {
+                self.expected[position] = self.lengths[slots_below(position).start];
+                continue;
+            }
+
             let mut rows = 0.0f64;
             let mut sum = 0.0f64;
             for slot in slots_below(position) {
                 rows += f64::from(self.sizes[slot]);
                 sum += f64::from(self.sizes[slot]) * f64::from(self.lengths[slot]);
             }
-
-            // A subtree below a leaf may hold no rows. All of its slots then have the same length.
-            let leaf_length = self.lengths[slots_below(position).start];
-            self.expected[position] = if rows > 0.0 { (sum / rows) as f32 } else { leaf_length };
+            self.expected[position] = (sum / rows) as f32;
         }
     }
 
