@@ -104,18 +104,24 @@ fn lowercase(text: &str) -> Option<String> {
     // with such characters are decoded. If lowercasing changes none of them, the faster ASCII
     // conversion suffices.
     const CHUNK: usize = 32;
-    let chunks = (0..).step_by(CHUNK).zip(text.as_bytes().chunks(CHUNK));
-    let offsets = chunks
-        .filter(|(_, chunk)| !chunk.is_ascii())
-        .flat_map(|(offset, _)| offset..offset + CHUNK);
-    let letters = offsets.filter_map(|offset| text.get(offset..)?.chars().next());
-
     let mut is_ascii_enough = true;
-    for letter in letters.filter(|letter| !letter.is_ascii()) {
-        if SPECIAL_CASE_LETTERS.contains(&letter) || TYPOGRAPHIC_DASHES.contains(&letter) {
-            return None;
+    for (offset, chunk) in (0..).step_by(CHUNK).zip(text.as_bytes().chunks(CHUNK)) {
+        if chunk.is_ascii() {
+            continue;
         }
-        is_ascii_enough &= letter.to_lowercase().eq([letter]);
+
+        let start = text.floor_char_boundary(offset);
+        let end = text.floor_char_boundary(offset + CHUNK);
+        for letter in text[start..end].chars() {
+            // Binary data, such as shellcode in a URL, becomes thousands of replacement characters.
+            if letter.is_ascii() || letter == char::REPLACEMENT_CHARACTER {
+                continue;
+            }
+            if SPECIAL_CASE_LETTERS.contains(&letter) || TYPOGRAPHIC_DASHES.contains(&letter) {
+                return None;
+            }
+            is_ascii_enough = is_ascii_enough && letter.to_lowercase().eq([letter]);
+        }
     }
     Some(if is_ascii_enough { text.to_ascii_lowercase() } else { text.to_lowercase() })
 }
@@ -139,8 +145,17 @@ mod tests {
 
     proptest! {
         #[test]
-        fn lowercase_equals_the_standard_one(text in "([a-zA-Z ]{0,40}[®ÄäİK\u{212a}日]?){0,4}") {
+        fn lowercase_equals_the_standard_one(
+            text in "([a-zA-Z ]{0,40}[®ÄäİK\u{212a}日\u{fffd}]?){0,4}",
+        ) {
             prop_assert_eq!(lowercase(&text), Some(text.to_lowercase()));
+        }
+    }
+
+    #[test]
+    fn special_letter_is_found_at_every_offset() {
+        for offset in 0..70 {
+            assert_eq!(lowercase(&("a".repeat(offset) + "\u{2013}")), None, "{offset}");
         }
     }
 
