@@ -23,6 +23,14 @@ macro_rules! window_fields {
 
         impl WindowField {
             pub const ALL: [Self; WINDOW_FIELDS.len()] = [$(Self::$variant),+];
+
+            /// Looks up a field by its name without the prefix.
+            pub fn parse(name: &str) -> Option<Self> {
+                match name {
+                    $($name => Some(Self::$variant),)+
+                    _ => None,
+                }
+            }
         }
     };
 }
@@ -258,11 +266,6 @@ impl WindowField {
             "speed",
         ];
         !self.name().split(['.', '_']).any(|word| MEASURES.contains(&word))
-    }
-
-    /// Looks up a field by its name without the prefix.
-    pub fn parse(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|field| field.name() == name)
     }
 }
 

@@ -96,9 +96,12 @@ pub fn matched_fields(result: &EvaluationResult) -> Vec<(Text, Text)> {
 
 /// Formats a matched value. A window's count is an estimate, and is shown as a whole number.
 fn format_field(name: &str, value: &Value) -> Text {
-    let field = name.strip_prefix(WINDOW_PREFIX).and_then(WindowField::parse);
+    let is_count = || {
+        let field = name.strip_prefix(WINDOW_PREFIX).and_then(WindowField::parse);
+        field.is_some_and(WindowField::is_count)
+    };
     match value.as_f64() {
-        Some(count) if field.is_some_and(WindowField::is_count) => format_number(count.round()),
+        Some(count) if count.fract() != 0.0 && is_count() => format_number(count.round()),
         _ => format_json(value),
     }
 }
@@ -116,11 +119,20 @@ fn format_json(value: &Value) -> Text {
 
 /// Formats a number with at most three decimals and no trailing zeros.
 pub fn format_number(number: f64) -> Text {
+    // Most numbers are counts, and formatting a whole float with decimals takes bignum arithmetic.
+    let whole = number as u32;
+    if f64::from(whole).to_bits() == number.to_bits() {
+        return whole.to_string().into();
+    }
+
     let text = format!("{number:.3}");
     truncate(text.trim_end_matches('0').trim_end_matches('.'))
 }
 
 pub fn truncate(text: &str) -> Text {
+    if text.len() <= MAX_HIT_VALUE_CHARS {
+        return text.into();
+    }
     text.char_indices().nth(MAX_HIT_VALUE_CHARS).map_or(text, |(end, _)| &text[..end]).into()
 }
 
@@ -148,6 +160,7 @@ mod tests {
     #[test]
     fn values_are_truncated() {
         assert_eq!(format_number(25.0), "25");
+        assert_eq!([0.0, 100.0, -3.0, 1e10].map(format_number), ["0", "100", "-3", "10000000000"]);
         assert_eq!(format_number(0.100_000_001_49), "0.1");
         assert_eq!(truncate(&"é".repeat(500)).chars().count(), MAX_HIT_VALUE_CHARS);
         assert_eq!(format_json(&serde_json::json!([1, "a"])), "[1,\"a\"]");
