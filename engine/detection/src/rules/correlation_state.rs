@@ -312,6 +312,14 @@ fn distinct_value(event: &impl Event, fields: &[String]) -> Option<String> {
 fn check(window: &WindowState, correlation: &CompiledCorrelation) -> Option<f64> {
     let CompiledCorrelation { condition, correlation_type, rule_refs, extended_expr, .. } =
         correlation;
+    if let WindowState::ValueCount { entries } = window
+        && correlation.window_mode == WindowMode::Sliding
+    {
+        // `push` keeps these values distinct. rsigma would hash all of them for every event.
+        let count = entries.len() as f64;
+        return condition.check(count).then_some(count);
+    }
+
     if let (WindowState::Temporal { rule_hits }, CorrelationType::TemporalOrdered) =
         (window, correlation_type)
     {
