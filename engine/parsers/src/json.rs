@@ -4,8 +4,10 @@
 //! list, and the rest of the list becomes the event's untyped fields.
 
 mod escapes;
+mod expected_name;
 mod reader;
 
+pub(crate) use expected_name::ExpectedName;
 pub(crate) use reader::{Reader, needs_escapes};
 
 use crate::error::Error;

@@ -56,23 +56,13 @@ impl Decimal {
     /// Reads the number with which `bytes` start, if it is valid in JSON.
     #[inline(always)]
     pub(crate) fn read(bytes: &[u8]) -> Option<Self> {
-        let mut mantissa = 0u64;
-        // Appends a run of digits to the mantissa, and returns their number unless there are none.
-        let mut read_digits = |length: &mut usize| {
-            let start = *length;
-            while let Some(digit @ b'0'..=b'9') = bytes.get(*length) {
-                mantissa = mantissa.wrapping_mul(10).wrapping_add(u64::from(digit - b'0'));
-                *length += 1;
-            }
-            (*length > start).then_some(*length - start)
-        };
-
-        let mut length = 0;
-        let whole = read_digits(&mut length)?;
+        let mut mantissa = 0;
+        let whole = append_digits(bytes, &mut mantissa)?;
+        let mut length = whole;
         let mut decimals = 0;
-        if bytes.get(length) == Some(&b'.') {
-            length += 1;
-            decimals = read_digits(&mut length)?;
+        if let [b'.', fraction @ ..] = &bytes[whole..] {
+            decimals = append_digits(fraction, &mut mantissa)?;
+            length += 1 + decimals;
         }
 
         // JSON forbids leading zeros. The limit on digits also rejects a mantissa that has wrapped.
@@ -84,9 +74,52 @@ impl Decimal {
     /// numbers accurately", PLDI 1990).
     #[inline]
     pub(crate) fn to_f64(self) -> Option<f64> {
-        let divisor = 10i64.pow(self.decimals as u32) as f64;
+        let divisor = POWERS_OF_TEN[self.decimals] as f64;
         (self.mantissa < 1 << f64::MANTISSA_DIGITS).then(|| self.mantissa as i64 as f64 / divisor)
     }
+}
+
+const POWERS_OF_TEN: [u64; Decimal::MAX_DIGITS] = {
+    let mut powers = [1; Decimal::MAX_DIGITS];
+    let mut exponent = 1;
+    while exponent < powers.len() {
+        powers[exponent] = 10 * powers[exponent - 1];
+        exponent += 1;
+    }
+    powers
+};
+
+/// Appends the leading digits of `bytes` to `number`, which may wrap, and returns their count
+/// unless there are none. The first eight are read at once, because the CPU mispredicts the end of
+/// a loop over them.
+#[inline(always)]
+fn append_digits(bytes: &[u8], number: &mut u64) -> Option<usize> {
+    let mut count = 0;
+    if let Some(&word) = bytes.first_chunk() {
+        let splat = |byte| u64::from_le_bytes([byte; 8]);
+        let values = u64::from_le_bytes(word) ^ splat(b'0');
+        // Sets the high bit of each value above 9. A carry affects only the bytes after such a one.
+        let others = (values.wrapping_add(splat(0x80 - 10)) | values) & splat(0x80);
+        count = others.trailing_zeros() as usize / 8;
+
+        // The shift drops the bytes after the digits and adds leading zeros.
+        let digits = values.checked_shl(8 * (8 - count as u32))?;
+        *number = number.wrapping_mul(POWERS_OF_TEN[count]).wrapping_add(join_digits(digits));
+    }
+
+    while let Some(digit @ b'0'..=b'9') = bytes.get(count) {
+        *number = number.wrapping_mul(10).wrapping_add(u64::from(digit - b'0'));
+        count += 1;
+    }
+    (count > 0).then_some(count)
+}
+
+/// Returns the number whose eight digits are the bytes of `digits`, starting with the lowest byte.
+#[inline(always)]
+const fn join_digits(digits: u64) -> u64 {
+    let pairs = (digits * 10 + (digits >> 8)) & 0x00ff_00ff_00ff_00ff;
+    let fours = (pairs * 100 + (pairs >> 16)) & 0x0000_ffff_0000_ffff;
+    (fours * 10_000 + (fours >> 32)) & 0xffff_ffff
 }
 
 /// Parses a [`Decimal`] and nothing else.
@@ -124,6 +157,22 @@ pub(crate) fn parse_ipv4(text: &str) -> Option<Ipv4Addr> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn digits_end_at_any_other_byte() {
+        for length in 0..=Decimal::MAX_DIGITS {
+            let digits = &"987654309999999912"[..length];
+            for end in (0..=u8::MAX).filter(|byte| !byte.is_ascii_digit()) {
+                for rest in [&b""[..], b"12345678"] {
+                    let text = [digits.as_bytes(), &[end], rest].concat();
+                    let mut number = 0;
+                    let count = append_digits(&text, &mut number);
+                    assert_eq!(count, (length > 0).then_some(length));
+                    assert_eq!(number, digits.parse().unwrap_or(0u64));
+                }
+            }
+        }
+    }
 
     #[test]
     fn format_float_uses_exponent_only_for_extremes() {

@@ -64,6 +64,11 @@ pub(crate) fn path_by_keys(has: impl Fn(&str) -> bool) -> &'static str {
     entry.map_or("unknown", |(path, _)| path)
 }
 
+/// Returns whether [`path_by_keys`] considers the key `name`.
+pub(crate) fn is_identifying_key(name: &str) -> bool {
+    IDENTIFYING_KEYS.iter().any(|(_, keys)| keys.contains(&name))
+}
+
 impl ZeekLog {
     pub(crate) fn from_path(path: &str) -> Self {
         match path {
@@ -189,6 +194,7 @@ fn assign_body_fast(body: &mut Body, slot: Slot, cell: &str) -> bool {
             (Slot::History, _) => flow.history = text(),
             (Slot::Protocol, "tcp") => flow.protocol = Protocol::Tcp,
             (Slot::Protocol, "udp") => flow.protocol = Protocol::Udp,
+            (Slot::Protocol, "icmp") => flow.protocol = Protocol::Icmp,
             (Slot::LocalOrig, "T" | "F") => flow.local_orig = Some(cell == "T"),
             (Slot::LocalResp, "T" | "F") => flow.local_resp = Some(cell == "T"),
             (Slot::ConnState, _) if let Some(state) = ConnState::parse(cell) => flow.state = state,

@@ -9,13 +9,14 @@
 //! fills.
 
 use crate::error::Error;
-use crate::json::{self, Fields, Reader};
+use crate::json::{self, ExpectedName, Fields, Reader};
 use crate::limits::MAX_JSON_NAME_BYTES;
-use crate::record::Parsed;
+use crate::record::{EventDraft, Parsed};
+use crate::time;
 use crate::zeek::{self, SCRIPTS_PATH};
 use crate::zeek_slots::{Slot, ZeekLog, field_slot};
 use domain::Text;
-use domain::event::Value;
+use domain::event::{Body, Value};
 
 /// The most names in a [`Layout`], which tracks them in the bits of a `u64`. Zeek's widest logs
 /// have about forty.
@@ -78,12 +79,42 @@ fn path(fields: &Fields) -> &str {
 #[derive(Debug, Default)]
 pub(crate) struct Layout {
     log: Option<ZeekLog>,
-    names: Vec<(Box<str>, Slot)>,
+    names: Vec<LayoutName>,
+    /// The latest path that was inferred from these names.
+    inferred: Option<InferredPath>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct InferredPath {
+    /// One bit for each identifying name that the record had.
+    present: u64,
+    path: &'static str,
+}
+
+#[derive(Debug)]
+struct LayoutName {
+    text: Box<str>,
+    expected: ExpectedName,
+    slot: Slot,
+    /// Whether the name helps to infer the path.
+    is_identifying: bool,
+}
+
+impl LayoutName {
+    fn new(log: ZeekLog, name: &str) -> Self {
+        Self {
+            text: name.into(),
+            expected: ExpectedName::new(name),
+            slot: field_slot(log, name),
+            is_identifying: zeek::is_identifying_key(name),
+        }
+    }
 }
 
 impl Layout {
     /// Adds the names of a record that [`Self::read`] did not handle.
     pub(crate) fn learn(&mut self, fields: &Fields) {
+        self.inferred = None;
         let log = ZeekLog::from_path(path(fields));
         if self.log.replace(log) != Some(log) {
             // Learning starts with the second record in a row of one log. If logs alternate, each
@@ -99,10 +130,10 @@ impl Layout {
         // Merge the names in order: a new one goes right after the record's previous name.
         let mut next = 0;
         for (name, _) in fields {
-            match self.names[next..].iter().position(|(known, _)| **known == **name) {
+            match self.names[next..].iter().position(|known| *known.text == **name) {
                 Some(skipped) => next += skipped,
                 None if self.names.len() < MAX_LAYOUT_NAMES && is_plain(name) => {
-                    self.names.insert(next, (name.as_str().into(), field_slot(log, name)));
+                    self.names.insert(next, LayoutName::new(log, name));
                 }
                 // The fast path cannot hold this record's names, so learning starts again.
                 None => return self.names.clear(),
@@ -113,7 +144,7 @@ impl Layout {
 
     /// The fast path of [`read`], which assigns each value as it is read, and verifies the log
     /// afterwards. Returns `None` for a record that does not have this layout.
-    pub(crate) fn read(&self, record: &[u8]) -> Option<Parsed> {
+    pub(crate) fn read(&mut self, record: &[u8]) -> Option<Parsed> {
         let log = self.log.filter(|_| !self.names.is_empty())?;
         // A record of this length cannot exceed the limit on names, which is not checked here.
         let text =
@@ -121,14 +152,15 @@ impl Layout {
         let mut object = Reader::new(text);
         let mut draft = log.draft();
 
-        // One bit for each of the layout's names that the record has.
+        // One bit for each of the layout's identifying names that the record has.
         let mut present = 0u64;
         let mut declared_path = None;
-        for (index, &(ref name, slot)) in self.names.iter().enumerate() {
-            if !object.accept_name(name) {
+        for (index, known) in self.names.iter().enumerate() {
+            let LayoutName { text: ref name, ref expected, slot, is_identifying } = *known;
+            if !object.accept_name(expected) {
                 continue;
             }
-            present |= 1 << index;
+            present |= u64::from(is_identifying) << index;
 
             if slot.is_integer()
                 && let Some(number) = object.integer()
@@ -136,6 +168,9 @@ impl Layout {
                 if !zeek::assign_integer(&mut draft, slot, number) {
                     return None;
                 }
+                continue;
+            }
+            if read_time_or_flag(&mut object, slot, &mut draft) {
                 continue;
             }
 
@@ -151,12 +186,8 @@ impl Layout {
             }
         }
 
-        let has = |key: &str| {
-            let mut names = self.names.iter().enumerate();
-            names.any(|(index, (name, _))| **name == *key && (present >> index) & 1 == 1)
-        };
         let path = declared_path.as_ref().and_then(Value::as_str).filter(|path| !path.is_empty());
-        let path = path.unwrap_or_else(|| zeek::path_by_keys(has));
+        let path = path.unwrap_or_else(|| self.infer_path(present));
 
         // `claims` need not be called: it accepts any record of a typed log that has a time, and
         // `finish` fails without one.
@@ -165,6 +196,43 @@ impl Layout {
         }
         draft.finish("zeek", path).ok()
     }
+
+    /// Returns the path of a record that has the names whose bits are set in `present`.
+    fn infer_path(&mut self, present: u64) -> &'static str {
+        if let Some(inferred) = self.inferred.filter(|inferred| inferred.present == present) {
+            return inferred.path;
+        }
+
+        let path = zeek::path_by_keys(|key| {
+            let mut names = self.names.iter().enumerate();
+            names.any(|(index, name)| *name.text == *key && (present >> index) & 1 == 1)
+        });
+        self.inferred = Some(InferredPath { present, path });
+        path
+    }
+}
+
+/// Assigns the next value, without building a [`Value`], if it is a time, a duration or a flow's
+/// flag in the form that Zeek writes. Returns `false`, changing nothing, for any other value.
+#[inline(always)]
+fn read_time_or_flag(object: &mut Reader<'_>, slot: Slot, draft: &mut EventDraft) -> bool {
+    match (slot, &mut draft.body) {
+        // A fraction is below 2^53, so it is always in the range of `epoch`.
+        (Slot::Time, _) if let Some(epoch) = object.fraction() => draft.time = time::epoch(epoch),
+        (Slot::Duration, Body::Flow(flow)) if let Some(seconds) = object.fraction() => {
+            flow.duration = Some(seconds)
+        }
+        (Slot::LocalOrig, Body::Flow(flow)) if let Some(flag) = object.boolean() => {
+            flow.local_orig = Some(flag)
+        }
+        (Slot::LocalResp, Body::Flow(flow)) if let Some(flag) = object.boolean() => {
+            flow.local_resp = Some(flag)
+        }
+        _ => return false,
+    }
+
+    draft.typed += 1;
+    true
 }
 
 #[cfg(test)]
@@ -178,7 +246,7 @@ mod tests {
         ("uid", &[r#""C1""#, "17", r#""a\"b""#, r#""""#]),
         ("id.orig_h", &[r#""10.0.0.1""#, r#""::1""#, r#"" 10.0.0.1""#, r#""-""#]),
         ("id.orig_p", &["443", "443", r#""53""#, "70000", "4.0"]),
-        ("proto", &[r#""tcp""#, r#""UDP""#, r#""sctp""#, "6"]),
+        ("proto", &[r#""tcp""#, r#""UDP""#, r#""icmp""#, r#""sctp""#, "6"]),
         ("duration", &["0.000342", "3", r#""1.50""#, "1e-5", "-1"]),
         ("orig_bytes", &["0", "56", "18446744073709551615", "null"]),
         ("conn_state", &[r#""SF""#, r#""S0""#, r#""odd""#]),

@@ -3,7 +3,7 @@
 //! Unlike serde, it knows where in the record a string is, so it can leave a long one there and
 //! unescape it only on demand. It does not explain invalid input, but returns `None`.
 
-use super::{Fields, escapes};
+use super::{ExpectedName, Fields, escapes};
 use crate::error::Error;
 use crate::limits::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS, MAX_JSON_NAME_BYTES};
 use crate::number::Decimal;
@@ -311,27 +311,44 @@ impl<'a> Reader<'a> {
 }
 
 /// Reads a flat object without whitespace one member at a time, for a format that knows which names
-/// to expect. `string` and `integer` return `None`, without advancing, for another kind of value.
+/// to expect. The methods for one kind of value return `None`, without advancing, for another.
 impl<'a> Reader<'a> {
     /// Returns whether all members have been read, and nothing follows the object.
     pub(crate) fn is_complete(&self) -> bool {
         self.at > 0 && self.rest() == b"}"
     }
 
-    /// Reads the next name if it is `name`, which must not need escapes.
+    /// Reads the next name if it is `name`.
     #[inline(always)]
-    pub(crate) fn accept_name(&mut self, name: &str) -> bool {
+    pub(crate) fn accept_name(&mut self, name: &ExpectedName) -> bool {
         let separator = if self.at == 0 { b'{' } else { b',' };
-        let length = name.len() + ",\"\":".len();
-        let Some([first, b'"', found @ .., b'"', b':']) = self.rest().get(..length) else {
-            return false;
-        };
+        let Some((&first, rest)) = self.rest().split_first() else { return false };
 
-        let is_next = *first == separator && found == name.as_bytes();
+        let is_next = first == separator && name.is_at_start_of(rest);
         if is_next {
-            self.at += length;
+            self.at += 1 + name.written_len();
         }
         is_next
+    }
+
+    #[inline(always)]
+    pub(crate) fn boolean(&mut self) -> Option<bool> {
+        let (flag, length) = match self.rest() {
+            rest if rest.starts_with(b"true") => (true, 4),
+            rest if rest.starts_with(b"false") => (false, 5),
+            _ => return None,
+        };
+        self.at += length;
+        Some(flag)
+    }
+
+    /// Reads an unsigned number that has a decimal point and no exponent.
+    #[inline(always)]
+    pub(crate) fn fraction(&mut self) -> Option<f64> {
+        let number = self.decimal().filter(|number| number.decimals > 0)?;
+        let float = number.to_f64()?;
+        self.at += number.length;
+        Some(float)
     }
 
     /// Reads a string without escapes.

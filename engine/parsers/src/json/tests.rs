@@ -96,7 +96,7 @@ proptest! {
 
 fn read_member_by_member(text: &str) -> Option<Fields> {
     let (mut reader, mut members) = (Reader::new(text), Vec::new());
-    while reader.accept_name("name") {
+    while reader.accept_name(&ExpectedName::new("name")) {
         let plain = reader.string().map(Value::from);
         let plain = plain.or_else(|| reader.integer().map(|n| Value::Int(n as i64)));
         members.push(("name".into(), plain.or_else(|| reader.flat_value())?));
