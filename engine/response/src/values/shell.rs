@@ -6,11 +6,13 @@
 
 mod code;
 mod position;
+mod tolerance;
 mod wrapper;
 
 use super::escape::Escaper;
 use crate::document::Variable;
 use position::CommandPosition;
+use tolerance::Tolerance;
 
 /// Programs that interpret their arguments as code, where this shell's quoting gives no protection.
 const INTERPRETERS: [&str; 24] = [
@@ -33,6 +35,10 @@ pub struct Shell {
     position: CommandPosition,
     /// The position within the open quotes or backticks, whose text may be run as a command too.
     nested: Option<CommandPosition>,
+    /// The position within open backticks, even inside double quotes.
+    backticks: Option<CommandPosition>,
+    /// The values that are safe for all programs that read from a pipe.
+    pipe_tolerance: Tolerance,
     last: char,
     /// The reason that quoting is unreliable from here on, if there is one.
     unsafe_reason: Option<&'static str>,
@@ -43,7 +49,11 @@ impl Shell {
         let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
         let has_interpreter = words.any(|word| INTERPRETERS.contains(&word));
         let unsafe_reason = "only letters, digits and ._:/@%+,=- may be passed to an interpreter";
-        Self { unsafe_reason: has_interpreter.then_some(unsafe_reason), ..Self::default() }
+        Self {
+            unsafe_reason: has_interpreter.then_some(unsafe_reason),
+            pipe_tolerance: pipe_tolerance(command),
+            ..Self::default()
+        }
     }
 
     /// Tracks one character of literal text. Command substitutions, `$'…'`, comments and
@@ -81,6 +91,12 @@ impl Shell {
             self.nested = self.quote.map(|_| CommandPosition::default());
         }
 
+        if c == '`' && !escaped && self.quote != Some('\'') {
+            self.backticks = self.backticks.is_none().then(CommandPosition::default);
+        } else if let Some(position) = &mut self.backticks {
+            position.advance(c);
+        }
+
         // An opening quote adds nothing to the word, so a value after it could still be an option.
         let starts_quoting = self.quote == Some(c) || c == '\\';
         self.in_word = !is_separator && (self.in_word || !starts_quoting);
@@ -91,9 +107,20 @@ impl Shell {
             None if c == '`' => self.nested = Some(CommandPosition::default()),
             None => {}
             Some(_) if c == '`' && self.quote.is_none() => self.nested = None,
-            Some(nested) if position::is_separator(c) => nested.separate(c),
-            Some(nested) => nested.extend_word(c),
+            Some(nested) => nested.advance(c),
         }
+    }
+
+    /// Returns the values that are safe for every program that may receive one from here.
+    fn tolerance(&self) -> Tolerance {
+        let may_substitute = self.quote == Some('"') && self.unsafe_reason == Some(UNQUOTABLE);
+        let substitution =
+            self.nested.iter().filter(|nested| may_substitute && nested.is_in_parentheses());
+        substitution
+            .chain(&self.backticks)
+            .chain([&self.position])
+            .map(CommandPosition::tolerance)
+            .fold(self.pipe_tolerance, Tolerance::min)
     }
 
     /// Returns whether a value at this position could name the program to run.
@@ -103,6 +130,19 @@ impl Shell {
             || self.nested.as_ref().is_some_and(CommandPosition::is_at_program);
         !self.position.is_at_argument() || (self.unsafe_reason.is_some() && is_at_nested_program)
     }
+}
+
+/// Returns the values that are safe as the input of every later stage of `command`'s pipelines.
+fn pipe_tolerance(command: &str) -> Tolerance {
+    command
+        .replace("||", ";")
+        .split('|')
+        .skip(1)
+        .filter_map(|rest| {
+            rest.trim_start_matches(['&', ' ', '\n']).split([';', '&', ')', '\n']).next()
+        })
+        .map(|stage| CommandPosition::after(&format!("{stage} ")).input_tolerance())
+        .fold(Tolerance::Text, Tolerance::min)
 }
 
 /// Returns whether `value` has only characters with no special meaning in any shell.
@@ -138,12 +178,16 @@ impl Escaper for Shell {
         if value.contains('\0') {
             return Err("the value contains a NUL byte");
         }
+        self.tolerance().check(value)?;
 
         // To the text that follows, the value counts as an ordinary letter.
         self.in_word = true;
         self.last = 'x';
         self.position.extend_word('x');
         self.advance_nested('x');
+        if let Some(position) = &mut self.backticks {
+            position.extend_word('x');
+        }
 
         if is_plain(value) && !self.escaped {
             return Ok(value.to_owned());

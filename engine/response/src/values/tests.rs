@@ -237,6 +237,71 @@ fn variable_after_the_program_is_an_argument() {
     }
 }
 
+fn accepts(text: &str, value: &str) -> bool {
+    shell_command(&text.replace("VALUE", "__user__:value"), value).is_ok()
+}
+
+#[test]
+fn program_that_may_run_its_argument_gets_no_command() {
+    let mut accepted = vec![
+        "zsh -c VALUE",
+        "sh VALUE",
+        "sh < VALUE",
+        ". VALUE",
+        "$SHELL -c VALUE",
+        "bash -o pipefail VALUE",
+        "python3 -c VALUE",
+        "/opt/bin/python3.13 -W ignore -cVALUE",
+        "perl -e 'use x;' -e VALUE",
+        "ssh -o ProxyCommand=VALUE web1",
+        "ssh -oProxyCommand=VALUE web1",
+        "ssh -o VALUE web1",
+        "scp -F VALUE a b",
+        "rsync -e VALUE a b",
+        "tar xf a --to-command=VALUE",
+        "find . -exec VALUE",
+        "unheard-of -c VALUE",
+        "/usr/bin/doas -u root VALUE",
+        "sudo taskset 5 VALUE",
+        "unheard-of sh VALUE",
+        "docker exec web VALUE",
+        "ssh web1 doas VALUE",
+        "echo \"$(doas VALUE)\"",
+        "echo \"`doas VALUE`\"",
+        "echo VALUE | sudo zsh",
+    ];
+    accepted.retain(|text| ["id", "/tmp/x", "a; id"].iter().any(|value| accepts(text, value)));
+    assert!(accepted.is_empty(), "{accepted:#?}");
+}
+
+#[test]
+fn value_is_limited_by_the_program_that_receives_it() {
+    for (text, safe, unsafe_value) in [
+        ("doas VALUE", "203.0.113.0/24", "ann"),
+        ("unheard-of VALUE", "ann@corp.example", "/tmp/a@b"),
+        ("unheard-of VALUE", "ann", "a; id"),
+        ("doas passwd -l VALUE", "ann", "a b"),
+        ("unheard-of --user VALUE", "zoë", "a b"),
+        ("ipa user-disable VALUE", "ann", "$(id)"),
+        ("kubectl drain node VALUE", "web1", "a;b"),
+        ("docker exec web passwd -l VALUE", "ann", "a b"),
+        ("/usr/local/bin/lock VALUE", r"CORP\ws1$", r"a\"),
+        ("nft add element inet f bad { VALUE }", "2001:db8::7", "::1 }; flush ruleset"),
+        ("python3 /opt/lock.py -u VALUE", "ann", "a b"),
+        ("ssh -o User=VALUE web1 id", "ann", "a b"),
+        ("bash /opt/VALUE.sh", "scan", "../tmp/x"),
+        ("sed -i /VALUE/d list", "ann", "a/w/tmp/x"),
+        ("echo VALUE | unheard-of", "ann", "a; id"),
+    ] {
+        assert!(accepts(text, safe), "{text} with {safe}");
+        assert!(!accepts(text, unsafe_value), "{text} with {unsafe_value}");
+    }
+    for text in ["sudo usermod -L VALUE || true", "echo VALUE | tee log", "env A=VALUE unheard-of"]
+    {
+        assert!(accepts(text, "Ann O'Neil; $x"), "{text}");
+    }
+}
+
 #[test]
 fn empty_variable_cannot_make_an_option_swallow_the_program() {
     assert!(shell_command("sudo -u__user__:value echo id", "").is_err());

@@ -7,7 +7,9 @@ const SSH_VALUE_OPTIONS: &str = "BDEFIJLOPQRSWbceilmopw";
 pub fn unfinished_code(words: &[String]) -> Option<String> {
     let (program, arguments) = words.split_first()?;
     match program.rsplit('/').next()? {
-        "ash" | "bash" | "csh" | "dash" | "fish" | "ksh" | "sh" => shell_code(arguments),
+        "ash" | "bash" | "csh" | "dash" | "fish" | "ksh" | "mksh" | "sh" | "tcsh" | "zsh" => {
+            shell_code(arguments)
+        }
         "eval" => Some(arguments.join(" ").trim_start_matches("-- ").to_owned()),
         "ssh" => ssh_code(arguments),
         "su" => su_code(arguments),

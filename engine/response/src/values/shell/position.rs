@@ -4,6 +4,7 @@
 //! precede it, as in `if LANG=C 2>log grep …`, and so may wrappers such as `sudo -n`.
 
 use super::code::unfinished_code;
+use super::tolerance::Tolerance;
 use super::wrapper::WrapperArguments;
 
 /// The reserved words whose next word is again a program.
@@ -49,6 +50,48 @@ struct SimpleCommand {
 }
 
 impl CommandPosition {
+    /// Returns the position at the end of `code`, whose quotes are not tracked.
+    pub fn after(code: &str) -> Self {
+        let mut position = Self::default();
+        for c in code.chars() {
+            position.advance(c);
+        }
+        position
+    }
+
+    pub fn advance(&mut self, c: char) {
+        if is_separator(c) {
+            self.separate(c);
+        } else {
+            self.extend_word(c);
+        }
+    }
+
+    /// Returns the values that are safe at this position.
+    pub fn tolerance(&self) -> Tolerance {
+        let current = &self.current;
+        if !self.is_at_argument() {
+            return Tolerance::Inert;
+        }
+        if current.is_redirection {
+            return self.input_tolerance();
+        }
+        match current.inner_position(self.depth) {
+            // The inner shell reads the value without its quotes.
+            Some(inner) => inner.tolerance().min(Tolerance::Word),
+            None => Tolerance::after(&current.words, &unquote(&current.word)),
+        }
+    }
+
+    /// Returns the values that are safe in the current command's standard input.
+    pub fn input_tolerance(&self) -> Tolerance {
+        Tolerance::of_input(&self.current.words)
+    }
+
+    pub fn is_in_parentheses(&self) -> bool {
+        !self.outer.is_empty()
+    }
+
     /// Returns whether the next character is data for the program or for a wrapper.
     pub fn is_at_argument(&self) -> bool {
         let current = &self.current;
@@ -117,19 +160,16 @@ impl CommandPosition {
 impl SimpleCommand {
     /// Returns whether the unfinished word names a program in code that this command runs.
     fn is_at_inner_program(&self, depth: usize) -> bool {
+        self.inner_position(depth)
+            .is_some_and(|inner| inner.depth > MAX_DEPTH || !inner.is_at_argument())
+    }
+
+    /// Returns the position in the shell code that the unfinished word is part of, if any.
+    fn inner_position(&self, depth: usize) -> Option<CommandPosition> {
         let mut words = self.words.clone();
         words.push(unquote(&self.word));
-        let Some(code) = unfinished_code(&words) else { return false };
-
-        let mut inner = CommandPosition { depth: depth + 1, ..CommandPosition::default() };
-        for c in code.chars() {
-            if is_separator(c) {
-                inner.separate(c);
-            } else {
-                inner.extend_word(c);
-            }
-        }
-        inner.depth > MAX_DEPTH || !inner.is_at_argument()
+        let code = unfinished_code(&words)?;
+        Some(CommandPosition { depth: depth + 1, ..CommandPosition::after(&code) })
     }
 
     /// Returns whether the unfinished word sets a variable that is not known to choose code.
