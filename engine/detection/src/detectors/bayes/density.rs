@@ -1,4 +1,4 @@
-//! A mixture laid out for scoring: non-empty components in SIMD lanes, with constants folded.
+//! A mixture laid out for scoring: non-empty components in groups, with constants folded.
 //!
 //! The density uses Gaussians at the posterior means (weight, mean, inverse expected precision).
 //! The exact Student's t predictive density would cost a logarithm per column and component. The
@@ -10,7 +10,7 @@
 use super::mixture::{Mixture, MixtureStatistics};
 use crate::detectors::sequence::math;
 
-/// Number of components processed in parallel.
+/// Number of components in a group. It fixes the order of summation, and so the bits of a score.
 const LANES: usize = 8;
 
 /// A component with fewer rows has been emptied by the prior and is not scored.
@@ -77,56 +77,52 @@ impl Density {
         self.constants.as_flattened().iter().chain(terms).all(|value| value.is_finite())
     }
 
-    /// Overwrites `logs` with ln(weight · density) of each active component, in groups of lanes.
+    /// Overwrites `logs` with ln(weight · density) of each active component for each row.
     #[inline(always)]
-    fn log_joint(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) {
-        logs.clear();
+    fn log_joint<const ROWS: usize>(
+        &self,
+        columns: &[[f32; ROWS]],
+        logs: &mut Vec<[[f32; ROWS]; LANES]>,
+    ) {
+        logs.resize(self.constants.len(), [[0.0; ROWS]; LANES]);
         for (group, constant) in self.constants.iter().enumerate() {
-            let mut log = *constant;
             let terms = &self.terms[group * self.columns..(group + 1) * self.columns];
-            for (value, ColumnTerm { mean, half_precision }) in row.iter().zip(terms) {
-                for lane in 0..LANES {
-                    let delta = value - mean[lane];
-                    log[lane] -= delta * delta * half_precision[lane];
+            for lane in 0..LANES {
+                let mut log = [constant[lane]; ROWS];
+                for (values, ColumnTerm { mean, half_precision }) in columns.iter().zip(terms) {
+                    for row in 0..ROWS {
+                        let delta = values[row] - mean[lane];
+                        log[row] -= delta * delta * half_precision[lane];
+                    }
                 }
+                logs[group][lane] = log;
             }
-            logs.push(log);
         }
     }
 
-    /// Returns −ln of the density at `row`, or 0 if there are no components. `logs` is a reusable
-    /// scratch buffer.
+    /// Returns −ln of the density at each of `ROWS` rows, or 0 if there are no components. `logs`
+    /// is a reusable scratch buffer.
     #[inline(always)]
-    pub fn neg_log_density(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) -> f32 {
+    pub fn neg_log_densities<const ROWS: usize>(
+        &self,
+        columns: &[[f32; ROWS]],
+        logs: &mut Vec<[[f32; ROWS]; LANES]>,
+    ) -> [f32; ROWS] {
         if self.active.is_empty() {
-            return 0.0;
+            return [0.0; ROWS];
         }
-        self.log_joint(row, logs);
 
-        // Subtracting the maximum keeps the exponentials in range (log-sum-exp).
-        let mut max = [LOG_ZERO; LANES];
-        for group in logs.iter() {
-            for lane in 0..LANES {
-                max[lane] = if group[lane] > max[lane] { group[lane] } else { max[lane] };
-            }
-        }
-        let max = max.iter().fold(LOG_ZERO, |max, &log| if log > max { log } else { max });
-
-        let mut sums = [0.0f32; LANES];
-        for group in logs.iter() {
-            for lane in 0..LANES {
-                sums[lane] += math::exp(group[lane] - max);
-            }
-        }
-        -(max + math::ln(sums.iter().sum()))
+        self.log_joint(columns, logs);
+        math::log_sum_exp_rows(logs, LOG_ZERO).map(|log| -log)
     }
 
     /// Returns each active component's responsibility for `row`, the probability that the row came
     /// from it, in the order of `active`.
     pub fn responsibilities(&self, row: &[f32]) -> Vec<f64> {
         let mut logs = Vec::new();
-        self.log_joint(row, &mut logs);
-        let logs = &logs.as_flattened()[..self.active.len()];
+        let (columns, _) = row.as_chunks::<1>();
+        self.log_joint(columns, &mut logs);
+        let logs = &logs.as_flattened().as_flattened()[..self.active.len()];
 
         let max = logs.iter().copied().fold(LOG_ZERO, f32::max);
         let weights: Vec<f64> = logs.iter().map(|log| f64::from(log - max).exp()).collect();

@@ -26,13 +26,14 @@ use crate::detector::{
     CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, TrainOptions, Trainer,
     sort_contributions,
 };
+use crate::detectors::sequence::math::PARALLEL_ROWS;
 use crate::observed::ObservedRow;
 use crate::schema::Schema;
 use density::Density;
 use domain::{DetectorKind, codec};
 use formatting::{one_in, share};
 use mixture::{Mixture, MixtureStatistics};
-use ndarray::ArrayView1;
+use ndarray::{ArrayView1, ArrayView2, Axis};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -217,12 +218,27 @@ impl BayesParams {
 }
 
 impl Bayes {
+    /// Scores up to `ROWS` rows at once. The results beyond the last row are meaningless.
     #[inline(always)]
-    fn score(&self, encoded: ArrayView1<'_, f32>, scratch: &mut Scratch) -> f32 {
-        self.params.row_amounts(encoded, &mut scratch.row);
-        let density = self.density.neg_log_density(&scratch.row, &mut scratch.logs);
-        let surprisal = self.params.max_surprisal(encoded).map_or(0.0, |(_, surprisal)| surprisal);
-        density + SURPRISAL_WEIGHT * surprisal
+    fn score<const ROWS: usize>(
+        &self,
+        encoded: ArrayView2<'_, f32>,
+        scratch: &mut Scratch<ROWS>,
+    ) -> [f32; ROWS] {
+        let mut surprisals = [0.0; ROWS];
+        scratch.amounts.resize(self.params.columns.len(), [0.0; ROWS]);
+        for (lane, row) in encoded.outer_iter().enumerate() {
+            for (amounts, &column) in scratch.amounts.iter_mut().zip(&self.params.columns) {
+                amounts[lane] = row[column].clamp(-CLIP, CLIP);
+            }
+            surprisals[lane] = self.params.max_surprisal(row).map_or(0.0, |(_, max)| max);
+        }
+
+        let mut scores = self.density.neg_log_densities(&scratch.amounts, &mut scratch.logs);
+        for (score, surprisal) in scores.iter_mut().zip(surprisals) {
+            *score += SURPRISAL_WEIGHT * surprisal;
+        }
+        scores
     }
 
     /// Describes the component with the highest responsibility for the row: its share of benign
@@ -298,8 +314,8 @@ impl Model for Bayes {
 
         let encoded = block.encoded.row(row);
         let mut scratch = Scratch::default();
-        let score = self.score(encoded, &mut scratch);
-        let amounts = &scratch.row;
+        let [score] = self.score(encoded.insert_axis(Axis(0)), &mut scratch);
+        let amounts = scratch.amounts.as_flattened();
         let responsibilities = self.density.responsibilities(amounts);
 
         let mut base = 0.0;
@@ -361,17 +377,17 @@ impl Model for Bayes {
 }
 
 #[derive(Default)]
-struct Scratch {
-    /// The amounts of the row that was scored last.
-    row: Vec<f32>,
-    /// ln(weight · density) of each active component, in groups of eight SIMD lanes.
-    logs: Vec<[f32; 8]>,
+struct Scratch<const ROWS: usize> {
+    /// The modelled columns of the rows that were scored last.
+    amounts: Vec<[f32; ROWS]>,
+    /// ln(weight · density) of each active component for those rows, in groups of eight.
+    logs: Vec<[[f32; ROWS]; 8]>,
 }
 
 /// A scorer that reuses its buffers and has no per-entity state.
 struct BayesScorer {
     model: Arc<Bayes>,
-    scratch: Scratch,
+    scratch: Scratch<PARALLEL_ROWS>,
 }
 
 impl Scorer for BayesScorer {
@@ -379,11 +395,13 @@ impl Scorer for BayesScorer {
         out.clear();
         self.model.params.check_width(block)?;
 
+        out.reserve(block.len());
         crate::simd::vectorized(
             #[inline(always)]
             || {
-                for encoded in block.encoded.outer_iter() {
-                    out.push(RowScore::Score(self.model.score(encoded, &mut self.scratch)));
+                for encoded in block.encoded.axis_chunks_iter(Axis(0), PARALLEL_ROWS) {
+                    let scores = self.model.score(encoded, &mut self.scratch);
+                    out.extend(scores[..encoded.nrows()].iter().copied().map(RowScore::Score));
                 }
             },
         );

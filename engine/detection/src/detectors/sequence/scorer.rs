@@ -10,7 +10,8 @@
 //! network gave its token.
 
 use super::Sequence;
-use super::lstm::{LANES, LstmState};
+use super::lstm::{HIDDEN, LANES, LstmState};
+use super::math::PARALLEL_ROWS;
 use crate::block::{Block, History};
 use crate::detector::{Error, RowScore, Scorer};
 use domain::EntityId;
@@ -113,7 +114,7 @@ impl StateCache {
 pub struct SequenceScorer {
     model: Arc<Sequence>,
     cache: StateCache,
-    logits: Vec<[f32; LANES]>,
+    logits: Vec<[[f32; PARALLEL_ROWS]; LANES]>,
 }
 
 impl SequenceScorer {
@@ -131,11 +132,21 @@ impl SequenceScorer {
     #[inline(always)]
     fn score_rows(&mut self, block: &Block, out: &mut Vec<RowScore>) {
         let model = &self.model;
-        for ((entity, history), token) in block.entity.iter().zip(&block.history).zip(&block.token)
-        {
-            let state = self.cache.state(model, *entity, history);
-            let class = model.vocabulary.class(*token);
-            out.push(RowScore::Score(model.cell.surprisal(&state, class, &mut self.logits)));
+        out.reserve(block.len());
+        for first in (0..block.len()).step_by(PARALLEL_ROWS) {
+            let rows = first..block.len().min(first + PARALLEL_ROWS);
+            let mut hidden = [[0.0; PARALLEL_ROWS]; HIDDEN];
+            let mut classes = [0; PARALLEL_ROWS];
+            for (lane, row) in rows.clone().enumerate() {
+                let state = self.cache.state(model, block.entity[row], &block.history[row]);
+                for (unit, value) in hidden.iter_mut().zip(state.hidden) {
+                    unit[lane] = value;
+                }
+                classes[lane] = model.vocabulary.class(block.token[row]);
+            }
+
+            let surprisals = model.cell.surprisals(&hidden, &classes, &mut self.logits);
+            out.extend(surprisals[..rows.len()].iter().copied().map(RowScore::Score));
         }
     }
 }
