@@ -235,17 +235,20 @@ impl OpenC2Call {
 impl Operation for OpenC2Call {
     fn check(&self, policy: &SafetyPolicy) -> Result<(), PolicyViolation> {
         let check_host = |name: &String| policy.check(&AffectedResource::Host(name.into()));
+        let check_unknown = |verdict| {
+            let message: Value = serde_json::from_slice(&self.call.body).unwrap_or_default();
+            unknown::check(policy, verdict, "target", &command(&message)["target"])
+        };
+
         match (self.command.action, &self.command.subject) {
             // These actions cut nothing off.
             (OpenC2Action::Delete | OpenC2Action::Query, _) => Ok(()),
             (OpenC2Action::Allow, OpenC2Target::Traffic(traffic)) => {
                 traffic.check(policy, FirewallVerdict::Allow)
             }
+            (OpenC2Action::Allow, OpenC2Target::Other) => check_unknown(FirewallVerdict::Allow),
             (OpenC2Action::Allow, _) => Ok(()),
-            (_, OpenC2Target::Other) => {
-                let message: Value = serde_json::from_slice(&self.call.body).unwrap_or_default();
-                unknown::check(policy, "target", &command(&message)["target"])
-            }
+            (_, OpenC2Target::Other) => check_unknown(FirewallVerdict::Deny),
             (_, OpenC2Target::Traffic(traffic)) => traffic.check(policy, FirewallVerdict::Deny),
             (_, OpenC2Target::RateLimit(limit)) => {
                 policy.check(&AffectedResource::Network(limit.network))

@@ -1,21 +1,30 @@
 //! The safety check for OpenC2 targets that only an external service understands.
 //!
-//! Their effect is unknown, so they pass unless one of their strings names something protected.
+//! Their effect is unknown, so they pass unless one of their strings names something protected
+//! or too large a network. An `ipv6_connection` has the same limits as one of IPv4.
 
 use super::network;
+use crate::actions::traffic::{FirewallVerdict, Traffic};
 use crate::safety::{self, AffectedResource, PolicyViolation, SafetyPolicy};
+use ipnet::Ipv6Net;
 use serde_json::Value;
 
 /// Checks `value`, which is a target or a part of one, under the name of its `field`.
-pub fn check(policy: &SafetyPolicy, field: &str, value: &Value) -> Result<(), PolicyViolation> {
+pub fn check(
+    policy: &SafetyPolicy,
+    verdict: FirewallVerdict,
+    field: &str,
+    value: &Value,
+) -> Result<(), PolicyViolation> {
     match value {
-        // As for IPv4, an attacker may be cut off from a protected address.
-        _ if field == "ipv6_connection" && has_blockable_end(policy, value) => Ok(()),
+        _ if field == "ipv6_connection" => check_connection(policy, verdict, value),
         Value::Object(fields) => {
-            fields.iter().try_for_each(|(name, part)| check(policy, name, part))
+            fields.iter().try_for_each(|(name, part)| check(policy, verdict, name, part))
         }
-        Value::Array(parts) => parts.iter().try_for_each(|part| check(policy, field, part)),
-        Value::String(text) => match check_text(policy, field, text.trim()) {
+        Value::Array(parts) => {
+            parts.iter().try_for_each(|part| check(policy, verdict, field, part))
+        }
+        Value::String(text) => match check_text(policy, verdict, field, text.trim()) {
             // Most strings are neither names nor addresses.
             Err(PolicyViolation::Unclear(_)) => Ok(()),
             result => result,
@@ -24,17 +33,33 @@ pub fn check(policy: &SafetyPolicy, field: &str, value: &Value) -> Result<(), Po
     }
 }
 
-fn has_blockable_end(policy: &SafetyPolicy, connection: &Value) -> bool {
+/// Requires one end that passes, so that an attacker may be cut off from a protected address.
+fn check_connection(
+    policy: &SafetyPolicy,
+    verdict: FirewallVerdict,
+    connection: &Value,
+) -> Result<(), PolicyViolation> {
+    let check_end = |end| Traffic::Network(end).check(policy, verdict);
     ["src_addr", "dst_addr"]
         .into_iter()
         .filter_map(|end| network(connection[end].as_str()?))
-        .any(|end| policy.check(&AffectedResource::Network(end)).is_ok())
+        .map(check_end)
+        .reduce(Result::or)
+        // Without an address, the rule matches all of them.
+        .unwrap_or_else(|| check_end(Ipv6Net::default().into()))
 }
 
-fn check_text(policy: &SafetyPolicy, field: &str, text: &str) -> Result<(), PolicyViolation> {
+fn check_text(
+    policy: &SafetyPolicy,
+    verdict: FirewallVerdict,
+    field: &str,
+    text: &str,
+) -> Result<(), PolicyViolation> {
     if let Some(network) = network(text) {
-        let any_size = SafetyPolicy { ipv4_prefix: 0, ipv6_prefix: 0, ..policy.clone() };
-        return any_size.check(&AffectedResource::Network(network));
+        return Traffic::Network(network).check(policy, verdict);
+    }
+    if verdict == FirewallVerdict::Allow {
+        return Ok(());
     }
 
     // In other fields, words such as `system` and `admin` are rarely accounts.

@@ -331,7 +331,7 @@ fn unknown_target_cannot_name_anything_protected() {
         json!({ "idn_domain_name": "files.example" }),
         json!({ "iri": "https://files.example/share" }),
         json!({ "device": { "device_id": "198.51.100.7" } }),
-        json!({ "x-acme:peers": [{ "net": "203.0.113.7" }, { "net": "198.51.100.0/24" }] }),
+        json!({ "x-acme:peers": [{ "net": "203.0.113.7" }, { "net": "198.51.100.7/32" }] }),
         json!({ "x-acme:peer": "198.51.100.7:22" }),
         json!({ "x-acme:user": "watchfire" }),
     ] {
@@ -345,11 +345,27 @@ fn unknown_target_that_cuts_off_nothing_protected_is_accepted() {
     for target in [
         json!({ "ipv6_connection": { "src_addr": "2001:db8::7", "protocol": "tcp" } }),
         json!({ "ipv6_connection": { "src_addr": "2001:db8::7", "dst_addr": "::1" } }),
-        json!({ "ipv6_connection": { "dst_port": 22 } }),
         json!({ "file": { "path": "/srv/a b", "name": "" } }),
-        json!({ "x-acme:net": "203.0.113.0/24" }),
+        json!({ "x-acme:net": "203.0.113.7/32" }),
         json!({ "slpf:rule_number": 7 }),
     ] {
         assert_eq!(check_external("deny", &target), Ok(()), "{target}");
     }
+}
+
+#[test]
+fn unknown_target_has_the_size_limit_for_deny_and_allow() {
+    for target in [
+        json!({ "ipv6_connection": { "dst_port": 22 } }),
+        json!({ "ipv6_connection": { "src_addr": "any" } }),
+        json!({ "ipv6_connection": { "src_addr": "2001:db8::/32" } }),
+        json!({ "x-acme:net": "203.0.113.0/24" }),
+    ] {
+        for action in ["deny", "allow"] {
+            let result = check_external(action, &target);
+            assert!(matches!(result, Err(PolicyViolation::TooLarge { .. })), "{action} {target}");
+        }
+    }
+    let protected = json!({ "ipv6_connection": { "dst_addr": "::1" } });
+    assert_eq!(check_external("allow", &protected), Ok(()));
 }
