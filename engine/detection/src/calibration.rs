@@ -152,7 +152,25 @@ impl Calibrator {
     /// monotonic and lies between 0 and [`MAX_TAIL`]. NaN maps to 0.
     #[inline]
     pub fn tail(&self, score: f32) -> f32 {
-        match self.params.knots.get(self.index.count_below(score)) {
+        self.tail_at_knot(self.index.count_below(score), score)
+    }
+
+    /// Replaces each score with its [`Self::tail`]. The lookups of many scores overlap.
+    pub(crate) fn convert_to_tails(&self, scores: &mut [f32]) {
+        let mut knots = vec![0; scores.len()];
+        crate::simd::vectorized(
+            #[inline(always)]
+            || self.index.count_all_below(scores, &mut knots),
+        );
+        for (score, knot) in scores.iter_mut().zip(knots) {
+            *score = self.tail_at_knot(knot as usize, *score);
+        }
+    }
+
+    /// Returns the tail of `score`, given the index of the first knot that is not below it.
+    #[inline]
+    fn tail_at_knot(&self, knot: usize, score: f32) -> f32 {
+        match self.params.knots.get(knot) {
             Some((_, tail)) => tail.min(MAX_TAIL),
             None => self.tail_beyond_knots(score),
         }

@@ -84,9 +84,10 @@ impl Encoder {
 
         // Column order keeps each table in cache.
         let mut values = vec![0.0; raw.nrows()];
+        let mut scratch = vec![0; raw.nrows()];
         for (index, (column, encoder)) in raw.columns().into_iter().zip(&self.numeric).enumerate() {
             ArrayViewMut1::from(&mut values[..]).assign(&column);
-            encoder.encode_all(&mut values);
+            encoder.encode_all(&mut values, &mut scratch);
             for (row, value) in out.chunks_exact_mut(width).zip(&values) {
                 row[index] = *value;
             }

@@ -17,7 +17,7 @@
 use crate::blend::{Blend, BlendDecision, Tails, Thresholds};
 use crate::block::{Block, Token};
 use crate::bundle::{Bundle, ClassModels};
-use crate::calibration::{Budget, Calibrator};
+use crate::calibration::Budget;
 use crate::detector::{BatchScores, RowScore};
 use crate::features::population::HostRole;
 use crate::features::{ClassBlock, FeatureBatch};
@@ -156,8 +156,9 @@ impl Ensemble {
             }
         }
 
-        // Every row is in exactly one block, so every row has a verdict.
-        verdicts.into_iter().flatten().collect()
+        // Every row is in exactly one block, so every row has a verdict. Unlike `flatten`,
+        // `map_while` reuses the allocation.
+        verdicts.into_iter().map_while(|verdict| verdict).collect()
     }
 }
 
@@ -211,15 +212,15 @@ impl<'a> BlockVoters<'a> {
     /// Returns the votes on a row, and overwrites `tails` with its tail scores.
     #[inline]
     fn vote(&self, row: usize, repeats: u32, tails: &mut Tails) -> [Vote; 3] {
-        let ballot = |voter: Voter<'_>| voter.ballot(row, repeats, self.thresholds.raw);
-        let votes = self.voters.map(|(detector, voter)| Vote {
-            detector,
-            ballot: voter.map_or_else(|absent| absent, ballot),
+        let ballot = |voter: &Voter<'_>| voter.ballot(row, repeats, self.thresholds.raw);
+        let votes = self.voters.each_ref().map(|(detector, voter)| Vote {
+            detector: *detector,
+            ballot: voter.as_ref().map_or_else(|absent| *absent, ballot),
         });
 
         tails.voters.clear();
         tails.voters.extend(voted_tails(&votes));
-        tails.labelled = self.labelled.map(ballot).and_then(tail);
+        tails.labelled = self.labelled.as_ref().map(ballot).and_then(tail);
         votes
     }
 
@@ -279,10 +280,10 @@ pub fn thresholds(models: &ClassModels, budget: &Budget) -> Thresholds {
 }
 
 /// A detector's scores for one block.
-#[derive(Clone, Copy)]
 struct Voter<'a> {
     scores: &'a [RowScore],
-    calibrator: &'a Calibrator,
+    /// The tail of each score. It is meaningless for a row without a finite score.
+    tails: Vec<f32>,
 }
 
 impl<'a> Voter<'a> {
@@ -299,16 +300,19 @@ impl<'a> Voter<'a> {
             models.model(detector).ok_or(Ballot::Abstained(Abstention::NoModel))?;
         // Missing scores become an empty slice, for which `ballot` reports every row as failed.
         let scores = scores.get(block).and_then(Option::as_deref).unwrap_or_default();
-        Ok(Self { scores, calibrator })
+
+        let mut tails: Vec<f32> = scores.iter().map(|score| score.value().unwrap_or(0.0)).collect();
+        calibrator.convert_to_tails(&mut tails);
+        Ok(Self { scores, tails })
     }
 
     #[inline]
-    fn ballot(self, row: usize, repeats: u32, threshold: f32) -> Ballot {
+    fn ballot(&self, row: usize, repeats: u32, threshold: f32) -> Ballot {
         match self.scores.get(row) {
             None => Ballot::Missing(Absence::Failed),
             Some(RowScore::Abstain) => Ballot::Abstained(Abstention::NotApplicable),
             Some(&RowScore::Score(score)) if score.is_finite() => {
-                let tail = cap_repeat(self.calibrator.tail(score), repeats, threshold);
+                let tail = cap_repeat(self.tails[row], repeats, threshold);
                 Ballot::Voted { score, tail, flagged: tail >= threshold }
             }
             Some(RowScore::Score(_)) => Ballot::Missing(Absence::NotANumber),

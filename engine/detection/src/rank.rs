@@ -12,6 +12,9 @@ const BUCKETS_PER_KEY: usize = 2;
 /// Few keys often cluster in a small part of their range, so they need more buckets each.
 const MIN_BUCKETS: usize = 512;
 
+/// Up to this many keys, comparing a column of values with each of them beats the lookups.
+const MAX_SCANNED_KEYS: usize = 24;
+
 /// 2^23. Adding it to a smaller positive number leaves the nearest integer in the mantissa.
 const ROUND: f32 = 8_388_608.0;
 
@@ -69,7 +72,35 @@ impl RankIndex {
     /// Returns the number of keys that are less than `value`, which is 0 for NaN.
     #[inline(always)]
     pub(crate) fn count_below(&self, value: f32) -> usize {
-        let bucket = self.bucket(value);
+        self.count_from(self.bucket(value), value)
+    }
+
+    /// Writes [`Self::count_below`] of each value to `counts`.
+    #[inline(always)]
+    pub(crate) fn count_all_below(&self, values: &[f32], counts: &mut [u32]) {
+        let keys = &self.keys[..self.keys.len() - WINDOW];
+        if keys.len() <= MAX_SCANNED_KEYS {
+            counts.fill(0);
+            for key in keys {
+                for (count, value) in counts.iter_mut().zip(values) {
+                    *count += u32::from(key < value);
+                }
+            }
+            return;
+        }
+
+        // The first pass is separate so that it vectorizes.
+        for (bucket, &value) in counts.iter_mut().zip(values) {
+            *bucket = self.bucket(value) as u32;
+        }
+        for (count, &value) in counts.iter_mut().zip(values) {
+            *count = self.count_from(*count as usize, value) as u32;
+        }
+    }
+
+    /// Returns the number of keys that are less than `value`, which lies in `bucket`.
+    #[inline(always)]
+    fn count_from(&self, bucket: usize, value: f32) -> usize {
         let start = usize::from(self.starts[bucket]);
         // The window may reach into later buckets or the padding, whose keys are not below `value`.
         let window = &self.keys[start..start + WINDOW];
@@ -106,7 +137,12 @@ mod tests {
         ) {
             keys.sort_by(f32::total_cmp);
             let index = RankIndex::new(keys.iter().copied());
-            for &value in values.iter().chain(&keys).chain(&[f32::NAN]) {
+            let values = [&values[..], &keys[..], &[f32::NAN]].concat();
+            let mut counts = vec![7; values.len()];
+            index.count_all_below(&values, &mut counts);
+
+            for (value, count) in values.into_iter().zip(counts) {
+                prop_assert_eq!(index.count_below(value), count as usize);
                 prop_assert_eq!(index.count_below(value), keys.partition_point(|key| *key < value));
             }
         }

@@ -16,6 +16,20 @@ const DISTRIBUTIONS: [(&str, Sampler); 7] = [
 ];
 
 #[test]
+fn tails_of_many_scores_equal_those_of_single_ones() {
+    for (name, draw) in DISTRIBUTIONS {
+        let mut rng = Rng::fork(1, name);
+        let mut scores: Vec<f32> = (0..400).map(|_| draw(&mut rng)).collect();
+        let calibrator = Calibrator::fit(&scores[..200]).unwrap();
+        scores.extend([f32::NAN, f32::INFINITY, f32::NEG_INFINITY]);
+
+        let expected: Vec<f32> = scores.iter().map(|&score| calibrator.tail(score)).collect();
+        calibrator.convert_to_tails(&mut scores);
+        assert_eq!(scores, expected, "{name}");
+    }
+}
+
+#[test]
 fn one_percent_budget_holds_on_unseen_rows() {
     let threshold = Budget::Percent(1.0).threshold_tail(None);
     for (name, draw) in DISTRIBUTIONS {

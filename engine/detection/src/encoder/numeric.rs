@@ -87,6 +87,13 @@ struct Line {
     slope: f32,
 }
 
+impl Line {
+    #[inline(always)]
+    fn at(self, position: f32) -> f32 {
+        self.rank_at_start + self.slope * (position - self.start)
+    }
+}
+
 impl RankTable {
     /// Builds the table from 1 to [`KNOTS`] knots.
     fn from_knots(knots: &[(f32, f32)]) -> Self {
@@ -112,8 +119,7 @@ impl RankTable {
 
     #[inline(always)]
     fn at(&self, position: f32) -> f32 {
-        let line = self.lines[self.positions.count_below(position)];
-        line.rank_at_start + line.slope * (position - line.start)
+        self.lines[self.positions.count_below(position)].at(position)
     }
 }
 
@@ -216,16 +222,20 @@ impl NumericEncoder {
         self.code(self.z_score(finite(value)))
     }
 
-    /// Replaces each value with its encoding. The first pass is separate so that it vectorizes.
-    pub(super) fn encode_all(&self, values: &mut [f32]) {
+    /// Replaces each value with its encoding. The passes are separate so that they vectorize.
+    /// `lines` is scratch space of the same length.
+    pub(super) fn encode_all(&self, values: &mut [f32], lines: &mut [u32]) {
+        // A constant column encodes every value to 0.
+        let Some(ranks) = &self.ranks else { return values.fill(0.0) };
         crate::simd::vectorized(
             #[inline(always)]
             || {
                 for value in &mut *values {
                     *value = self.z_score(finite(*value));
                 }
-                for position in values {
-                    *position = self.code(*position);
+                ranks.positions.count_all_below(values, lines);
+                for (position, &line) in values.iter_mut().zip(&*lines) {
+                    *position = (*position + ranks.lines[line as usize].at(*position)) / 2.0;
                 }
             },
         );

@@ -100,19 +100,21 @@ impl SlicedForest {
     #[inline(always)]
     fn compare(&self, tile: &[f32], outcomes: &mut Vec<RowSet>) {
         let width = self.columns.len();
-        let mut ranks = [0u16; TILE_ROWS];
-        let ranks = &mut ranks[..tile.len() / width];
+        let row_count = tile.len() / width;
+        let values = &mut [0.0; TILE_ROWS][..row_count];
+        let ranks = &mut [0; TILE_ROWS][..row_count];
         outcomes.clear();
 
         for (column, ColumnThresholds { thresholds, range }) in self.columns.iter().enumerate() {
-            for (rank, row) in ranks.iter_mut().zip(tile.chunks_exact(width)) {
-                *rank = thresholds.count_below(row[column]) as u16;
+            for (value, row) in values.iter_mut().zip(tile.chunks_exact(width)) {
+                *value = row[column];
             }
+            thresholds.count_all_below(values, ranks);
 
             outcomes.resize(range.end, NO_ROWS);
             let outcomes = &mut outcomes[range.clone()];
             for (rank, &(word, bit)) in ranks.iter().zip(&ROW_BITS) {
-                outcomes[usize::from(*rank)][word % WORDS] |= bit;
+                outcomes[*rank as usize][word % WORDS] |= bit;
             }
 
             // A row that reaches a threshold also reaches all lower ones.
