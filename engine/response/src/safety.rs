@@ -283,12 +283,11 @@ impl SafetyPolicy {
         aliases: &[&str],
     ) -> Result<(), PolicyViolation> {
         let resource = AffectedResource::Account(name.into());
-        let bare = bare_account(name);
-        if bare.is_empty() {
+        if bare_account(name).is_empty() && PrincipalArn::parse(name).is_none() {
             return Err(PolicyViolation::Unclear(resource.to_string()));
         }
-        let mut names = vec![bare];
-        names.extend(aliases.iter().copied().map(bare_account));
+        let full_names = || [name].into_iter().chain(aliases.iter().copied());
+        let names: Vec<String> = full_names().map(bare_account).collect();
 
         let matches = |entry: &Text| names.contains(&bare_account(entry));
         if let Some(entry) = self.accounts.iter().find(|&entry| matches(entry)) {
@@ -298,8 +297,10 @@ impl SafetyPolicy {
             return Ok(());
         }
 
-        for name in &names {
-            if SYSTEM_ACCOUNTS.contains(&name.as_str()) || is_system_sid(name) {
+        // IAM has no built-in users or roles, and an attacker can give a new one any name.
+        let outside_iam = full_names().filter(|name| PrincipalArn::parse(name).is_none());
+        for name in outside_iam.map(bare_account) {
+            if SYSTEM_ACCOUNTS.contains(&name.as_str()) || is_system_sid(&name) {
                 return Err(resource.reserved_as(name, "a built-in system account"));
             }
             // Locking a domain machine account would cut off that machine.

@@ -237,3 +237,15 @@ fn listed_account_is_protected_even_if_lockable() {
     let result = policy.check_account("svc-backup", &[]);
     assert!(matches!(result, Err(PolicyViolation::Protected { .. })), "{result:?}");
 }
+
+#[test]
+fn iam_name_is_protected_only_if_listed() {
+    let listing = SafetyPolicy { accounts: vec!["admin".into()], ..site() };
+    let arn = |resource: &str| format!("arn:aws:iam::123456789012:{resource}");
+
+    for resource in ["user/admin", "user/root", "role/System", "user/S-1-5-18", "user/@x"] {
+        assert_eq!(site().check_account(&arn(resource), &[]), Ok(()), "{resource}");
+        assert_eq!(site().check_account("AKIA1", &[&arn(resource)]), Ok(()), "{resource}");
+    }
+    assert!(listing.check_account("AKIA1", &[&arn("user/admin")]).is_err());
+}

@@ -32,7 +32,8 @@ impl IdentityService for AccessKeys {
         Ok(Account {
             id: id.into(),
             name: id.into(),
-            aliases: vec![user.name, user.id, user.arn],
+            // The ARN includes the name, which alone could pass for a system account.
+            aliases: vec![user.id, user.arn],
             mail_addresses: Vec::new(),
             state: if is_active { AccountState::Enabled } else { AccountState::Disabled },
         })
