@@ -281,6 +281,17 @@ impl VerdictProcessor {
         let events = batch.items.first().map(|(_, scored)| Arc::clone(&scored.features.batch));
         let mut finalized = FinalizedBatch::new(batch.sequence, span, events);
 
+        // Other threads wrote these events and windows. A short loop reads them first, because the
+        // CPU overlaps its cache misses.
+        for (row, ShardVerdict { features, position, .. }) in &batch.items {
+            let event = &features.batch.events[*row as usize];
+            let window = &features.windows[*position as usize];
+            finalized.latest = finalized.latest.max(Some(event.time));
+            if window.is_flood_surge() || window.is_old_password(event) {
+                finalized.explained.push(row - finalized.span.rows.start);
+            }
+        }
+
         for (row, scored) in &mut batch.items {
             self.correlate(*row, scored);
             self.finalize_row(*row, scored, &mut finalized);
@@ -315,12 +326,8 @@ impl VerdictProcessor {
         let site = features.batch.site;
         let row_in_batch = row - finalized.span.rows.start;
 
-        finalized.latest = finalized.latest.max(Some(event.time));
         finalized.count(event.time.hour(), CounterKind::Events(event.class()));
         finalized.hash_verdict(verdict);
-        if window.is_flood_surge() || window.is_old_password(event) {
-            finalized.explained.push(row_in_batch);
-        }
 
         // Exceptions affect only reporting. Everything else uses the original verdict.
         let remaining = if verdict.flagged {

@@ -118,8 +118,9 @@ impl<T> Resequencer<T> {
     }
 
     fn released(sequence: u64, mut batch: PendingBatch<T>) -> ReleasedBatch<T> {
-        // The sort is stable, so items of the same row keep their order.
-        batch.items.sort_by_key(|(row, _)| *row);
+        // The sort is stable, so items of the same row keep their order. Items are large, so
+        // only their keys are sorted, and each item moves once.
+        batch.items.sort_by_cached_key(|(row, _)| *row);
         ReleasedBatch { sequence, items: batch.items, complete: batch.seen == batch.parts }
     }
 }
