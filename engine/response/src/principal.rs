@@ -4,13 +4,22 @@
 //! people on a Linux machine, in a domain and in each AWS account. A *principal* is an account's
 //! name together with its issuer, such as `CORP\anna`, a SID or an ARN. Only the events have that.
 
-use crate::safety::PrincipalArn;
+use crate::safety::{PrincipalArn, PrincipalKind};
 use domain::entity::Entity;
 use domain::event::{AuthOutcome, PathTable, Value};
 use domain::{Body, Event, FindingClass};
 
 /// The start of the SIDs that domains and machines issue, as opposed to those of system services.
 const ACCOUNT_SID_PREFIX: &str = "S-1-5-21-";
+
+/// The start of the names of the roles that IAM Identity Center manages.
+const FEDERATED_ROLE_PREFIX: &str = "AWSReservedSSO_";
+
+/// The fields outside the Security log that hold the acting user as `DOMAIN\name`.
+const WINDOWS_NAME_FIELDS: [&str; 3] = ["User", "SourceUser", "Detection User"];
+
+/// The fields that hold the acting user's SID, the most specific first.
+const WINDOWS_SID_FIELDS: [&str; 2] = ["ModifyingUser", "Security_UserID"];
 
 /// The reason that a finding has no principal.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -55,14 +64,23 @@ pub fn identify(entity: &Entity, class: FindingClass, events: &[Event]) -> Resul
         };
     }
 
-    // Identity providers log the full name. A host logs whatever was typed, and an account whose
-    // password is being guessed has done nothing.
+    // An account whose password is being guessed has done nothing.
     let is_reliable = class != FindingClass::BruteForce
-        && !events.iter().any(Event::is_from_host_log)
+        && events.iter().all(has_verified_name)
         && events.iter().any(shows_access);
     match entity {
         Entity::User(name) if is_reliable && name.contains('@') => Ok(name.to_string()),
         _ => Err(Error::Unnamed),
+    }
+}
+
+/// Returns whether an identity provider vouches for the event's user name. A host logs whatever was
+/// typed, and an application may let anyone register under any mail address.
+fn has_verified_name(event: &Event) -> bool {
+    match event.origin.product.as_str() {
+        "azure" | "gcp" | "m365" | "okta" => true,
+        "aws" => aws_caller(event).is_some_and(|arn| is_federated(&arn)),
+        _ => false,
     }
 }
 
@@ -88,7 +106,7 @@ fn actor(event: &Event) -> Option<Actor<'_>> {
         (_, Some(AuthOutcome::Failure)) => None,
         ("windows", Some(AuthOutcome::Success)) => windows_actor(event, "Target"),
         ("windows", _) => windows_actor(event, "Subject"),
-        ("aws", _) => aws_principal(field(event, "userIdentity.arn")?).map(Actor::new),
+        ("aws", _) => aws_caller(event).filter(|arn| !is_federated(arn)).map(Actor::new),
         _ => None,
     }
 }
@@ -96,10 +114,12 @@ fn actor(event: &Event) -> Option<Actor<'_>> {
 /// Returns the user in a Windows event. The Security log names its fields after the user's `role`.
 fn windows_actor<'a>(event: &'a Event, role: &str) -> Option<Actor<'a>> {
     let part = |suffix: &str| field(event, &format!("{role}{suffix}"));
-    let named =
-        part("DomainName").zip(part("UserName")).or_else(|| field(event, "User")?.split_once('\\'));
+    let first_of = |names: &[&str]| names.iter().find_map(|name| field(event, name));
+    let named = part("DomainName")
+        .zip(part("UserName"))
+        .or_else(|| first_of(&WINDOWS_NAME_FIELDS)?.split_once('\\'));
     let Some((domain, name)) = named else {
-        let sid = field(event, "Security_UserID")?;
+        let sid = first_of(&WINDOWS_SID_FIELDS)?;
         return sid.starts_with(ACCOUNT_SID_PREFIX).then(|| Actor::new(sid));
     };
 
@@ -112,13 +132,42 @@ fn windows_actor<'a>(event: &'a Event, role: &str) -> Option<Actor<'a>> {
 }
 
 /// Returns the ARN of the user or role, without the session's name, which an attacker can vary.
-fn aws_principal(arn: &str) -> Option<String> {
+fn aws_caller(event: &Event) -> Option<String> {
+    if event.origin.service == "guardduty" {
+        return guardduty_caller(event);
+    }
+
+    let arn = field(event, "userIdentity.arn")?;
     let Some((issuer, _)) = arn.split_once(":assumed-role/") else { return Some(arn.into()) };
     let role = PrincipalArn::parse(arn)?.name;
+    Some(format!("{}:role/{role}", issuer.replace(":sts:", ":iam:")))
+}
 
-    // The user of an Identity Center role can only be contained at their identity provider.
-    let is_federated = role.starts_with("AWSReservedSSO_");
-    (!is_federated).then(|| format!("{}:role/{role}", issuer.replace(":sts:", ":iam:")))
+/// Builds the ARN of an API's caller, of whom GuardDuty reports only the name and type.
+fn guardduty_caller(event: &Event) -> Option<String> {
+    let account = field(event, "accountId")?;
+    // A caller from another AWS account may have a namesake in this one.
+    let remote = field(event, "service.action.awsApiCallAction.remoteAccountDetails.accountId");
+    let is_foreign = remote.is_some_and(|remote| remote != account);
+    if is_foreign || field(event, "service.action.actionType")? != "AWS_API_CALL" {
+        return None;
+    }
+
+    let name = field(event, "resource.accessKeyDetails.userName");
+    let resource = match field(event, "resource.accessKeyDetails.userType")? {
+        "IAMUser" => format!("user/{}", name?),
+        "AssumedRole" => format!("role/{}", name?),
+        "Root" => "root".to_owned(),
+        _ => return None,
+    };
+    Some(format!("arn:{}:iam::{account}:{resource}", field(event, "partition")?))
+}
+
+/// Returns whether this is an Identity Center role, whose user only their provider can contain.
+fn is_federated(arn: &str) -> bool {
+    PrincipalArn::parse(arn).is_some_and(|arn| {
+        arn.kind == PrincipalKind::Role && arn.name.starts_with(FEDERATED_ROLE_PREFIX)
+    })
 }
 
 /// Returns the text at a dotted path. Windows writes a dash for a missing value.

@@ -10,6 +10,7 @@
 //! *Records* are the replicated facts about incidents, such as their findings, comments and
 //! history.
 
+mod matches;
 mod progress;
 mod replication;
 mod responses;
@@ -554,9 +555,12 @@ impl rpc::Service for IncidentService {
             IncidentRequest::Act { id, action, .. } => {
                 Some(format!("ChangeIncident {}", action.describe(*id)))
             }
-            // An export is audited once, with its first page.
             IncidentRequest::Timeline { id, after: None, .. } => {
                 Some(format!("ExportTimeline export the timeline of {id}"))
+            }
+            // The caller chooses where a page starts, and need not ask for the first.
+            IncidentRequest::Timeline { id, after: Some(_), .. } => {
+                Some(format!("ExportTimeline export more of the timeline of {id}"))
             }
             _ => None,
         }
@@ -581,5 +585,14 @@ mod tests {
 
         assert!(grouping_cost(3, stall) <= NEGLIGIBLE_COST);
         assert_eq!(grouping_cost(100_000, stall), stall);
+    }
+
+    #[test]
+    fn every_page_of_a_timeline_is_audited() {
+        for after in [None, Some(domain::timeline::Match::default().key())] {
+            let request =
+                IncidentRequest::Timeline { id: IncidentId::MAX, findings: Vec::new(), after };
+            assert!(<IncidentService as rpc::Service>::audit(&request).is_some());
+        }
     }
 }

@@ -1,13 +1,17 @@
 //! Supplies a playbook's `__principal__`: the full name of the account that acted in a finding.
 //!
-//! A replicated finding lacks that name. It is read from the finding's *examples*, the events that
-//! are stored on the nodes that analyzed them.
+//! A replicated finding lacks that name. It is read from the finding's *examples*, a few events
+//! that are stored on the nodes that analyzed them. If those leave a doubt, its *matches* decide:
+//! all of its events, with longer records.
 
 use super::ResponseService;
 use cluster::replication::ReplicatedFinding;
+use detection::explain::MAX_RAW_BYTES;
 use domain::entity::Entity;
-use domain::{Example, FindingClass};
+use domain::timeline::Match;
+use domain::{Example, FindingClass, Severity};
 use pipeline::stored_record;
+use platform::task::spawn_blocking;
 use response::document::Playbook;
 use response::principal::{Error, identify};
 use std::collections::BTreeMap;
@@ -50,7 +54,32 @@ impl ResponseService {
         // A host's finding may also hold minor events of its other users.
         let severe = examples.iter().filter(|example| example.verdict.severity >= record.severity);
         let records = severe.map(|example| example.raw.as_str()).collect();
-        Evidence { records, is_complete }.principal(&record.entity, record.class)
+        let evidence = Evidence { records, is_complete };
+        let principal = evidence.principal(&record.entity, record.class);
+
+        let is_truncated = evidence.records.iter().any(|raw| raw.len() >= MAX_RAW_BYTES);
+        if is_truncated || matches!(principal, Err(Error::Unconfirmed(_))) {
+            return self.principal_in_matches(record).await.unwrap_or(principal);
+        }
+        principal
+    }
+
+    /// Identifies the principal from all events. Returns `None` if some are unavailable.
+    async fn principal_in_matches(
+        &self,
+        record: &ReplicatedFinding,
+    ) -> Option<Result<String, Error>> {
+        let matches = self.incident_service().ok()?.first_matches(record.id).await.ok()?;
+        if (matches.len() as u64) < record.verdicts() {
+            return None;
+        }
+
+        let record = record.clone();
+        let identify = move || {
+            Evidence::from_matches(&matches, record.severity)
+                .principal(&record.entity, record.class)
+        };
+        spawn_blocking(identify).await.ok()
     }
 }
 
@@ -65,13 +94,22 @@ fn count_distinct(examples: &[Example]) -> usize {
 }
 
 struct Evidence<'a> {
-    /// The raw records of a finding's most severe examples.
+    /// The raw records of a finding's most severe events.
     records: Vec<&'a str>,
-    /// Whether an example was found for every event of the finding.
+    /// Whether every event of the finding was found.
     is_complete: bool,
 }
 
-impl Evidence<'_> {
+impl<'a> Evidence<'a> {
+    /// Selects the most severe among all `matches` of a finding with this `severity`.
+    fn from_matches(matches: &'a [Match], severity: Severity) -> Self {
+        let severity_of = |matched: &Match| matched.causes.iter().map(|cause| cause.severity).max();
+        // A finding can be more severe than any of its rules.
+        let threshold = matches.iter().filter_map(severity_of).max().min(Some(severity));
+        let severe = matches.iter().filter(|matched| severity_of(matched) >= threshold);
+        Self { records: severe.map(|matched| matched.record.as_str()).collect(), is_complete: true }
+    }
+
     fn principal(&self, entity: &Entity, class: FindingClass) -> Result<String, Error> {
         if self.records.is_empty() {
             return Err(Error::NoEvents);
@@ -93,6 +131,7 @@ impl Evidence<'_> {
 mod tests {
     use super::*;
     use domain::entity::Host;
+    use domain::timeline::Cause;
     use serde_json::{Value, json};
 
     const SID: &str = "S-1-5-21-1-2-3-1106";
@@ -126,7 +165,7 @@ mod tests {
             "eventName": "DeleteBucket", "userIdentity": { "arn": arn },
             "values": vec![json!({ "a": "\",{" }); 300],
         });
-        record.to_string()[..detection::explain::MAX_RAW_BYTES].to_owned()
+        record.to_string()[..MAX_RAW_BYTES].to_owned()
     }
 
     #[test]
@@ -136,6 +175,8 @@ mod tests {
             security(4724, "ann", "victim"),
             security(4648, "ann", "victim"),
             windows(1, json!({ "User": r"CORP\ann" })),
+            windows(10, json!({ "SourceUser": r"CORP\ann", "TargetUser": r"CORP\victim" })),
+            windows(1116, json!({ "Detection User": r"CORP\ann" })),
         ] {
             assert_eq!(principal("ann", &[&record]).unwrap(), r"CORP\ann", "{record}");
         }
@@ -205,5 +246,53 @@ mod tests {
 
         let federated = aws_call("AWSReservedSSO_Admin_0a1b/bob@corp.example");
         assert_eq!(principal("bob@corp.example", &[&federated]).unwrap(), "bob@corp.example");
+    }
+
+    #[test]
+    fn mail_address_in_an_application_log_is_no_principal() {
+        let record = r#"203.0.113.9 - ann@corp.example [05/Jan/2026:08:00:00 +0000] "GET /" 200 5"#;
+        assert!(stored_record::decode(record).is_some());
+        assert_eq!(principal("ann@corp.example", &[record]), Err(Error::Unnamed));
+    }
+
+    #[test]
+    fn guardduty_names_only_callers_of_its_own_aws_account() {
+        let name = "ann@corp.example";
+        let caller = |kind: &str, call: Value| {
+            let record = json!({
+                "arn": "arn:aws:guardduty:eu-west-1:111122223333:detector/d1/finding/f1",
+                "schemaVersion": "2.0", "accountId": "111122223333", "partition": "aws",
+                "type": "Recon:IAMUser/UserPermissions", "severity": 8,
+                "updatedAt": "2026-12-22T05:00:00Z",
+                "resource": { "accessKeyDetails": { "userType": kind, "userName": name } },
+                "service": { "action": { "actionType": "AWS_API_CALL", "awsApiCallAction": call } },
+            });
+            principal(name, &[&record.to_string()])
+        };
+
+        for (kind, path) in [("IAMUser", "user"), ("AssumedRole", "role")] {
+            let arn = format!("arn:aws:iam::111122223333:{path}/{name}");
+            assert_eq!(caller(kind, json!({})), Ok(arn));
+        }
+        let foreign = json!({ "remoteAccountDetails": { "accountId": "444455556666" } });
+        assert_eq!(caller("IAMUser", foreign), Err(Error::Unnamed));
+        assert_eq!(caller("FederatedUser", json!({})), Err(Error::Unnamed));
+    }
+
+    #[test]
+    fn only_the_most_severe_matches_must_agree() {
+        let host = Entity::Host(Host::Name("dc1".into()));
+        let matched = |user: &str, severity| Match {
+            record: security(4624, "DC1$", user),
+            causes: vec![Cause { title: "Rule".into(), severity, technique: None }],
+            ..Match::default()
+        };
+        let with_other_user = |severity| {
+            let matches = [matched("ann", Severity::High), matched("bob", severity)];
+            Evidence::from_matches(&matches, Severity::High).principal(&host, FindingClass::Anomaly)
+        };
+
+        assert_eq!(with_other_user(Severity::Low).unwrap(), r"CORP\ann");
+        assert!(matches!(with_other_user(Severity::High), Err(Error::Ambiguous(..))));
     }
 }

@@ -1,0 +1,38 @@
+//! Gathers a finding's *matches*: its events, which stay on the nodes that analyzed them.
+
+use super::IncidentService;
+use crate::limits::{PEER_TIMEOUT, TIMELINE_PAGE_BYTES};
+use crate::{IncidentRequest, IncidentResponse};
+use cluster::rpc;
+use domain::FindingId;
+use domain::timeline::Match;
+use futures_util::future::join_all;
+use incidents::IncidentId;
+use store::StoreView;
+
+impl IncidentService {
+    /// Returns the first page of a finding's matches from each node that responds. Only their
+    /// number tells whether these are all.
+    pub async fn first_matches(&self, finding: FindingId) -> Result<Vec<Match>, rpc::Error> {
+        let read = move |view: StoreView| view.timeline_page(&[finding], None, TIMELINE_PAGE_BYTES);
+        let mut matches = self.read_store(read).await?;
+
+        // The incident's ID serves only to audit the requests of operators.
+        let request =
+            IncidentRequest::Timeline { id: IncidentId::MAX, findings: vec![finding], after: None };
+        let peers = self.deps.view.live_peers();
+        let calls = peers.iter().map(|peer| {
+            rpc::call::<Self>(&self.deps.transport, &peer.address, &request, PEER_TIMEOUT)
+        });
+        for response in join_all(calls).await {
+            if let Ok(IncidentResponse::Timeline(page)) = response {
+                matches.extend(page);
+            }
+        }
+
+        // After a failover, two nodes may store the same event.
+        matches.sort_by_cached_key(Match::key);
+        matches.dedup_by_key(|matched| matched.key());
+        Ok(matches)
+    }
+}
