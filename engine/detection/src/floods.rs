@@ -34,7 +34,15 @@ pub(crate) fn receiver(event: &Event) -> Option<&Endpoint> {
 
 /// Returns the network over which a flood of `address` may be spread: its /24 or /64.
 pub(crate) fn network(address: IpAddr) -> IpNet {
-    IpNet::new_assert(address, if address.is_ipv4() { 24 } else { 64 }).trunc()
+    IpNet::new_assert(network_address(address), if address.is_ipv4() { 24 } else { 64 })
+}
+
+/// Returns the first address of the /24 or /64 around `address`.
+pub(crate) fn network_address(address: IpAddr) -> IpAddr {
+    match address {
+        IpAddr::V4(address) => IpAddr::V4((address.to_bits() >> 8 << 8).into()),
+        IpAddr::V6(address) => IpAddr::V6((address.to_bits() >> 64 << 64).into()),
+    }
 }
 
 /// Adds the target and the rates to the `fields` of a rule that matched on a flood.

@@ -71,8 +71,11 @@ impl<V: Default + Clone> Timelines<V> {
         owner: u64,
         event: &Event,
     ) -> &'t mut V {
-        // Nearly all events continue the first timeline.
-        let follows = |time: Timestamp| (-self.skew..=MAX_JUMP).contains(&event.time.since(time));
+        // Nearly all events continue the first timeline. The bounds are constant whole seconds, so
+        // comparing microseconds saves a division.
+        let allowed = (-self.skew * 1e6) as i64..=(MAX_JUMP * 1e6) as i64;
+        let follows =
+            |time: Timestamp| allowed.contains(&event.time.micros().saturating_sub(time.micros()));
         if let Some((slot, entry)) = table.locate(key)
             && (self.time)(entry).is_none_or(follows)
         {

@@ -15,7 +15,7 @@ mod tests;
 use super::CrossShardState;
 use crate::features::source_windows::is_echo_request;
 use crate::features::timelines::{Timelines, WINDOW_SKEW};
-use crate::floods::{is_reversed, network};
+use crate::floods::{is_reversed, network_address};
 use crate::window_fields::{WindowField, WindowValues};
 use domain::entropy::mix64;
 use domain::event::{ConnState, Flow, Protocol, Value};
@@ -71,7 +71,7 @@ impl Vector {
 
 /// Returns the key of the /24 or /64 around `address`, over which a flood may be spread.
 fn network_key(address: IpAddr) -> u64 {
-    Host::Ip(network(address).addr()).hash64()
+    Host::Ip(network_address(address)).hash64()
 }
 
 /// The flows of any kind that a network has received.
