@@ -97,19 +97,60 @@ fn throttled_undo_yields_to_a_later_run() {
 
     assert_shows(&cluster, &second, "was already disabled");
     assert!(provider.state().is_disabled);
-    assert_shows(&cluster, &first, &format!("run {second} is disabling"));
+    assert_shows(&cluster, &first, &format!("run {second} also contains this account"));
+}
+
+/// Contains the account while a delayed request enables it, and checks that it ends up disabled.
+fn assert_outlasts_enabling(cluster: &Cluster, provider: &Provider) {
+    until("the request arrives", || provider.state().enabling_secs.is_none().then_some(()));
+    let run = contain(cluster, ID);
+    sleep(Duration::from_secs(20));
+    assert_shows(cluster, &run, "revoked permanently");
+    assert!(provider.state().is_disabled);
+}
+
+#[test]
+fn slow_undo_cannot_enable_the_account_of_a_later_run() {
+    let cluster = start_cluster();
+    let provider = connect(&cluster, Vendor::Okta, &[]);
+    let first = contain(&cluster, LOGIN);
+    cluster.settle();
+
+    provider.state().enabling_secs = Some(14);
+    cluster.run(&format!("respond undo {first}"));
+    assert_outlasts_enabling(&cluster, &provider);
+}
+
+#[test]
+fn rollback_cannot_enable_the_account_of_a_later_run() {
+    let cluster = start_cluster();
+    let [slow, failing] = [Vendor::Okta; 2].map(Provider::start);
+    cluster.set_up_responses(&format!(
+        "[site.categories]\nidentity = ['a', 'b']\n[site.actuators.a]\n{}\n[site.actuators.b]\n{}",
+        slow.settings, failing.settings
+    ));
+    slow.state().enabling_secs = Some(5);
+    failing.state().has_expired_secret = true;
+
+    contain(&cluster, LOGIN);
+    until("the rollback starts", || slow.state().enabling_secs.is_none().then_some(()));
+    failing.state().has_expired_secret = false;
+    assert_outlasts_enabling(&cluster, &slow);
 }
 
 #[test]
 fn windows_finding_supplies_its_account_on_every_node() {
     let cluster = start_cluster();
     connect(&cluster, Vendor::Okta, &[]);
-    let log_cleared = json!({
-        "EventID": 1102, "Channel": "Security", "Provider_Name": "Microsoft-Windows-Eventlog",
-        "Computer": "desktop1", "@timestamp": "2026-12-22T05:00:00Z",
-        "SubjectDomainName": "CORP", "SubjectUserName": "alee",
-    });
-    cluster.post_log(0, &log_cleared);
+    // These are more events than a finding keeps as examples.
+    for second in 0..8 {
+        let log_cleared = json!({
+            "EventID": 1102, "Channel": "Security", "Provider_Name": "Microsoft-Windows-Eventlog",
+            "Computer": "desktop1", "@timestamp": format!("2026-12-22T05:00:0{second}Z"),
+            "SubjectDomainName": "CORP", "SubjectUserName": "alee",
+        });
+        cluster.post_log(0, &log_cleared);
+    }
     cluster.settle();
 
     let findings = cluster.get(0, "/api/v1/findings?entity=desktop1");
@@ -223,4 +264,26 @@ fn identity_integrations_wait_for_the_upgrade() {
         let error = cluster.try_operate(&["respond", "setup", "response.toml"]).unwrap_err();
         assert!(error.contains("integration people") && error.contains("upgrade"), "{error}");
     }
+}
+
+#[test]
+fn node_without_the_current_policy_does_not_act_on_the_previous_one() {
+    let cluster = start_cluster();
+    let provider = connect(&cluster, Vendor::Okta, &[]);
+    let request = json!({ "playbook": PLAYBOOK, "values": { "__principal__": LOGIN } });
+    let config = std::fs::read_to_string(cluster.dir().join("response.toml")).unwrap();
+
+    // With a directory in its place, one node cannot store the next version.
+    let stored = cluster.dir().join("watchfire-cluster/ap-1/agreed/response.toml");
+    std::fs::remove_file(&stored).unwrap();
+    std::fs::create_dir(&stored).unwrap();
+    let stricter = config.replace("accounts = []", &format!("accounts = ['{LOGIN}']"));
+    std::fs::write(cluster.dir().join("response.toml"), stricter).unwrap();
+    let _incomplete = try_run(cluster.dir(), &["respond", "setup", "response.toml"]);
+    sleep(Duration::from_secs(3));
+
+    let accepts = |node| cluster.request(node, "POST /api/v1/responses", &request).0 < 300;
+    assert_eq!([0, 1, 2].map(accepts), [true, true, false]);
+    sleep(Duration::from_secs(3));
+    assert!(!provider.state().is_disabled);
 }

@@ -36,6 +36,9 @@ pub struct State {
     pub has_expired_secret: bool,
     /// Whether a change of the user's state is confirmed, but not made.
     pub ignores_changes: bool,
+    /// The time that the next request to enable an Okta user takes to have its effect.
+    pub enabling_secs: Option<i64>,
+    enabled_at: Option<i64>,
     throttled_until: i64,
 }
 
@@ -148,6 +151,10 @@ impl State {
             return Response { headers, ..error(429, "E0000047") };
         }
 
+        if self.enabled_at.take_if(|time| *time <= wall().secs()).is_some() {
+            self.is_disabled = false;
+        }
+
         match request.route("/api/v1/users/")[..] {
             ["GET", "me" | "owner"] => {
                 let profile = json!({ "login": "owner@corp.example" });
@@ -162,7 +169,9 @@ impl State {
                 if self.is_disabled == (transition == "suspend") {
                     return error(400, "E0000001");
                 }
-                if !self.ignores_changes {
+                if let Some(seconds) = self.enabling_secs.take_if(|_| transition == "unsuspend") {
+                    self.enabled_at = Some(wall().secs() + seconds);
+                } else if !self.ignores_changes {
                     self.is_disabled = !self.is_disabled;
                 }
                 Response::new(200, Value::Null)

@@ -15,12 +15,11 @@ use response::action_request::{ActionKey, ActionRequest};
 use response::actions::confinement::{LocalActuators, check_action};
 use response::actions::{
     ActionExecution, AppliedEffect, ExecutionMode, ExecutionStep, IoReply, IoRequest, SiteConfig,
-    redact_urls,
+    disables_account, redact_urls,
 };
 use response::run::{RunInput, Undo};
 use response::safety::EffectBudget;
 use std::collections::BTreeSet;
-use std::slice;
 use std::time::Duration;
 use tokio::time::sleep;
 use tracing::Span;
@@ -91,9 +90,11 @@ impl ResponseService {
     ) -> ActionResult {
         // The safety policy needs the addresses of the host names that it protects.
         self.resolve_protected(Lookup::New).await;
-        self.wait_for_account_undos(action).await;
         let key = action.key.clone();
         let mode = if is_retry { ExecutionMode::Retry } else { ExecutionMode::First };
+        if let Err(reason) = self.wait_for_enabling_requests(context, action).await {
+            return refusal_input(key, reason, mode).into();
+        }
         let Some(site) = self.site_for(context) else {
             let reason = "the current safety policy has not reached this node; retry".to_owned();
             return refusal_input(key, reason, mode).into();
@@ -169,6 +170,20 @@ impl ResponseService {
         }
     }
 
+    /// Delays an action that could find its account disabled just before a request enables it.
+    async fn wait_for_enabling_requests(
+        &self,
+        context: &ActionContext,
+        action: &ActionRequest,
+    ) -> Result<(), String> {
+        while disables_account(action, self.deps.clock.wall()) && self.is_enabling_any_account() {
+            if let IoReply::Unsent(reason) = self.pause(context, 1).await {
+                return Err(reason);
+            }
+        }
+        Ok(())
+    }
+
     /// Waits between two requests. An action gives up as soon as its run is stopped or over, so
     /// that it cannot take effect after its own undo.
     async fn pause(&self, context: &ActionContext, seconds: u32) -> IoReply {
@@ -199,6 +214,7 @@ impl ResponseService {
         let mut budget = EffectBudget::default();
         let mut reply = None;
         let mut refused = false;
+        let mut announcement = None;
         loop {
             // Actuators do not check fencing tokens. A paused node may have lost the run, in which
             // case this task is about to be dropped.
@@ -212,6 +228,9 @@ impl ResponseService {
                     // The reason may quote a response, so it is kept out of the trace.
                     if matches!(end, ExecutionStep::Failed(_) | ExecutionStep::Unknown(_)) {
                         trace::record_error(&Span::current(), "the action did not succeed");
+                    }
+                    if !matches!(end, ExecutionStep::Unknown(_)) {
+                        self.withdraw(&context.run, announcement).await;
                     }
                     return end;
                 }
@@ -230,32 +249,53 @@ impl ResponseService {
             }
 
             // Another run may claim an account at any time, also during a rollback or a pause.
-            if request.is_mutating()
-                && let Some(effect) = execution.reverted_effect()
-                && let Err(error) =
-                    self.check_accounts_unshared(&context.run, slice::from_ref(effect))
-            {
-                reply = Some(IoReply::Unsent(error.to_string()));
-                continue;
+            let is_change = request.is_mutating();
+            if is_change {
+                // An execution verifies each change of an account before it makes another.
+                self.withdraw(&context.run, announcement.take()).await;
+                match self.announce_enabling(&context.run, execution.reverted_effect()).await {
+                    Ok(announced) => announcement = announced,
+                    Err(error) => {
+                        reply = Some(IoReply::Unsent(error.to_string()));
+                        continue;
+                    }
+                }
             }
 
-            let tls = match (&request, self.config()) {
-                (IoRequest::Http { url, .. }, Some(config)) => config.tls_for(url),
-                (IoRequest::Ldap(ldap), Some(config)) => config.tls_for(&ldap.url),
-                _ => Default::default(),
-            };
-            let started = self.deps.clock.now();
-            let response = self.deps.io.perform(request, tls).await;
-            if let Some(actuator) = execution.actuator() {
-                let contact = reachability(&response);
-                let latency = Some(self.deps.clock.now().saturating_sub(started));
-                self.actuator_calls
-                    .record(actuator, Call { latency, has_failed: contact.is_err() });
-                lock(&self.actuators).insert(actuator.to_owned(), contact);
+            let response = self.perform_request(request, execution.actuator()).await;
+            if is_change && is_rejection(&response) {
+                self.withdraw(&context.run, announcement.take()).await;
             }
             reply = Some(response);
         }
     }
+
+    /// Performs a request, and records its latency and result for the actuator's health.
+    async fn perform_request(&self, request: IoRequest, actuator: Option<&str>) -> IoReply {
+        let tls = match (&request, self.config()) {
+            (IoRequest::Http { url, .. }, Some(config)) => config.tls_for(url),
+            (IoRequest::Ldap(ldap), Some(config)) => config.tls_for(&ldap.url),
+            _ => Default::default(),
+        };
+        let started = self.deps.clock.now();
+        let response = self.deps.io.perform(request, tls).await;
+
+        if let Some(actuator) = actuator {
+            let contact = reachability(&response);
+            let latency = Some(self.deps.clock.now().saturating_sub(started));
+            self.actuator_calls.record(actuator, Call { latency, has_failed: contact.is_err() });
+            lock(&self.actuators).insert(actuator.to_owned(), contact);
+        }
+        response
+    }
+}
+
+/// Returns whether a reply proves that its request has no effect, now or later.
+const fn is_rejection(reply: &IoReply) -> bool {
+    matches!(
+        reply,
+        IoReply::Unsent(_) | IoReply::Throttled { .. } | IoReply::Http { status: 300..500, .. }
+    )
 }
 
 fn add_trace_header(request: &mut IoRequest) {

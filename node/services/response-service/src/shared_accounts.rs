@@ -3,21 +3,30 @@
 //! An identity service has one switch per account, and does not record who needs it off. The
 //! stored runs do. A refused undo leaves its run in effect, so it can be repeated later.
 //!
-//! Actions and undos are committed before they start, so of two that overlap, at least one sees the
-//! other. An undo then gives up, whereas an action waits.
+//! An action is committed before it starts. An undo or a rollback likewise commits an
+//! *announcement* before each request that enables an account. Of two that overlap, at least one
+//! therefore sees the other. The request is then withheld, whereas an action waits.
 
-use super::stored::StoredRun;
-use super::{RETRY_DELAY, ResponseService};
+use super::stored::{self, StoredRun};
+use super::{POLL_INTERVAL, ResponseService};
 use coordination::control_log::ControlLog;
 use domain::{Text, Timestamp};
-use response::action_request::ActionRequest;
 use response::actions::{AccountState, AppliedEffect, UndoToken, disables_account};
 use response::run::ActionStatus;
-use std::time::Duration;
+use std::slice;
 use tokio::time::sleep;
 
-/// The time that an undo gets to finish a request that it has sent. Containment cannot wait long.
-const MAX_UNDO_WAIT: Duration = Duration::from_secs(10);
+/// The lifetime of an announcement whose request has an unknown outcome. It is twice the longest
+/// timeout of a request, which leaves room for a slow service and for clock skew.
+const ANNOUNCEMENT_SECS: f64 = 120.0;
+
+/// The attempts to change a run that its actor or a user may be changing too.
+const MAX_SAVE_ATTEMPTS: usize = 5;
+
+/// A committed notice that a run may be enabling an account.
+pub(super) struct Announcement {
+    until: Timestamp,
+}
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Error {
@@ -58,24 +67,77 @@ impl ResponseService {
         Ok(())
     }
 
-    /// Delays an action that could find its account disabled just before an undo enables it.
-    pub(super) async fn wait_for_account_undos(&self, action: &ActionRequest) {
-        if !disables_account(action, self.deps.clock.wall()) {
-            return;
+    /// Announces a request that reverts `effect`, if that enables an account. Fails if the request
+    /// must not be sent.
+    pub(super) async fn announce_enabling(
+        &self,
+        run: &str,
+        effect: Option<&AppliedEffect>,
+    ) -> Result<Option<Announcement>, Error> {
+        let Some(effect) = effect.filter(|effect| account_to_enable(effect).is_some()) else {
+            return Ok(None);
+        };
+
+        let now = self.deps.clock.wall();
+        let until = now.plus_secs(ANNOUNCEMENT_SECS);
+        let add = |expiries: &mut Vec<Timestamp>| {
+            expiries.retain(|expiry| *expiry > now);
+            expiries.push(until);
+        };
+        self.change_announcements(run, add).await?;
+        let announcement = Some(Announcement { until });
+
+        // This node has now applied every action that was committed before the announcement.
+        if let Err(error) = self.check_accounts_unshared(run, slice::from_ref(effect)) {
+            self.withdraw(run, announcement).await;
+            return Err(error);
         }
-        let deadline = self.deps.clock.now() + MAX_UNDO_WAIT;
-        while self.deps.clock.now() < deadline && self.has_account_undo() {
-            sleep(RETRY_DELAY).await;
+        Ok(announcement)
+    }
+
+    /// Withdraws the announcement of a request that can no longer change its account.
+    pub(super) async fn withdraw(&self, run: &str, announcement: Option<Announcement>) {
+        let Some(Announcement { until }) = announcement else { return };
+        let remove = |expiries: &mut Vec<Timestamp>| {
+            if let Some(index) = expiries.iter().position(|expiry| *expiry == until) {
+                expiries.remove(index);
+            }
+        };
+        if self.change_announcements(run, remove).await.is_err() {
+            tracing::warn!(run, "cannot save the end of an undo; disabling accounts is delayed");
         }
     }
 
-    fn has_account_undo(&self) -> bool {
-        let unfinished = self.committed_runs().into_values().filter(|run| run.ended.is_none());
-        unfinished
+    async fn change_announcements(
+        &self,
+        run: &str,
+        change: impl Fn(&mut Vec<Timestamp>),
+    ) -> Result<(), Error> {
+        for _ in 0..MAX_SAVE_ATTEMPTS {
+            let Some((version, Ok(mut stored))) = self.load(run) else { break };
+            // Saving a finished run would count its outcome again.
+            if stored.run.outcome().is_some() {
+                break;
+            }
+
+            change(&mut stored.enabling_until);
+            match self.commit(Some(version), &stored).await {
+                Ok(_) => return Ok(()),
+                Err(stored::Error::Conflict) => sleep(POLL_INTERVAL).await,
+                Err(stored::Error::Refused(_) | stored::Error::Unavailable(_)) => break,
+            }
+        }
+        Err(Error::Unavailable)
+    }
+
+    /// Returns whether a request may still enable an account, even one of a run that has ended.
+    pub(super) fn is_enabling_any_account(&self) -> bool {
+        let now = self.deps.clock.wall();
+        self.committed_runs()
+            .into_values()
             .filter_map(|run| StoredRun::decode(&run.state).ok())
-            .filter(|stored| stored.run.is_stopping())
-            .flat_map(|stored| stored.effects.into_values().flatten())
-            .any(|effect| account_to_enable(&effect).is_some())
+            .flat_map(|stored| stored.enabling_until)
+            .any(|until| until > now)
     }
 }
 

@@ -74,6 +74,9 @@ pub struct StoredRun {
     pub decisions: Vec<RunDecision>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub detachment: Option<Detachment>,
+    /// For each unsettled request to enable an account, the time until which it may take effect.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub enabling_until: Vec<Timestamp>,
 }
 
 #[derive(Debug)]
@@ -97,6 +100,7 @@ impl StoredRun {
             effects: BTreeMap::new(),
             decisions: Vec::new(),
             detachment: None,
+            enabling_until: Vec::new(),
         }
     }
 
