@@ -33,7 +33,7 @@ fn topic(line: &AuditLine) -> Option<Topic> {
         // The only `GET` requests that are audited are exports.
         _ if route.starts_with("GET ") => Some(Topic::DataRequests),
         "search" | "pseudonyms" | "Search" | "Privacy" | "ExportSubject" | "ExportArchive"
-        | "ExportEvidence" => Some(Topic::DataRequests),
+        | "ExportEvidence" | "ExportTimeline" => Some(Topic::DataRequests),
         "people" | "keys" | "links" | "barred" | "me" | "PutPerson" | "PutPersonIn"
         | "RemovePerson" | "SetPassword" | "AddPass" | "AddPassIn" | "EndPass" | "BindKey"
         | "ReplacePass" | "Bar" | "Unbar" => Some(Topic::AccessChanges),
@@ -144,10 +144,11 @@ impl rpc::Service for AuditService {
     type Request = AuditRequest;
     type Response = AuditReport;
 
-    /// Describes the request for the audit log. Only the first page of an export is recorded.
+    /// Describes every page for the audit log, because a caller need not ask for the first.
     fn audit(AuditRequest { from, to, after }: &AuditRequest) -> Option<String> {
         let period = formatting::span(*from, *to);
-        (*after == 0).then(|| format!("ExportEvidence export a node's audit evidence for {period}"))
+        let part = if *after == 0 { "" } else { "more of " };
+        Some(format!("ExportEvidence export {part}a node's audit evidence for {period}"))
     }
 
     fn is_export(_: &Self::Request) -> bool {
@@ -287,4 +288,18 @@ fn describe_integrity(report: &AuditReport) -> String {
     let listed = report.missing.iter().take(MAX_LISTED);
     let gaps: Vec<String> = listed.map(|(first, last)| format!("{first} to {last}")).collect();
     format!("INCOMPLETE: lacks entries {}; the rest is intact", gaps.join(", "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_page_of_evidence_is_audited() {
+        let time = Timestamp::from_micros(0);
+        for after in [0, 1] {
+            let request = AuditRequest { from: time, to: time, after };
+            assert!(<AuditService as rpc::Service>::audit(&request).is_some());
+        }
+    }
 }
