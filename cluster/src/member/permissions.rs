@@ -13,8 +13,35 @@ pub(super) fn required(request: &ControlRequest) -> Permission {
         | ControlRequest::Remove(_)
         | ControlRequest::Snapshot => Resource::Members,
         ControlRequest::Triage { .. } => Resource::Threats,
+        ControlRequest::Status { .. }
+        | ControlRequest::Flags { .. }
+        | ControlRequest::ListFindings(_)
+        | ControlRequest::ListLabelledFindings(_)
+        | ControlRequest::ListFindingsFromSource { .. }
+        | ControlRequest::PlacementStatus
+        | ControlRequest::LeaderPlacementStatus
+        | ControlRequest::PreviewMoves { .. }
+        | ControlRequest::Barred
+        | ControlRequest::Exceptions
+        | ControlRequest::Access
+        | ControlRequest::Audit { .. }
+        | ControlRequest::RegionScopes
+        | ControlRequest::Capabilities
+        | ControlRequest::Sites
+        | ControlRequest::Revocations
+        | ControlRequest::CompareTimingProfile(_) => return Permission::Read,
+        // No role permits these: their handlers accept only nodes.
+        ControlRequest::ReserveNodeId { .. }
+        | ControlRequest::Join { .. }
+        | ControlRequest::Heartbeat(_)
+        | ControlRequest::RenewLeases(_)
+        | ControlRequest::ReleaseLeases(_)
+        | ControlRequest::LoadReport(_)
+        | ControlRequest::TriageIfUnchanged { .. } => return Permission::Read,
         // The registry checks the permissions of calls to services.
-        _ => return Permission::Read,
+        ControlRequest::Call { .. }
+        | ControlRequest::LegacyModelsCall(_)
+        | ControlRequest::LegacyActorsCall(_) => return Permission::Read,
     })
 }
 
