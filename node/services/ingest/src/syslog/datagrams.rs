@@ -6,8 +6,10 @@ use crate::adapters::udp::DatagramSocket;
 use crate::gateway::QueuedRecords;
 use crate::senders::parse_network;
 use datapath::accounting::RejectReason;
+use ipnet::IpNet;
 use std::convert::Infallible;
 use std::io;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout_at};
@@ -17,6 +19,50 @@ use tokio::time::{Instant, sleep, timeout_at};
 const BATCH_INTERVAL: Duration = Duration::from_millis(250);
 
 const MAX_DATAGRAM_BYTES: usize = 64 << 10;
+
+/// A socket, or a test's stand-in that can fail.
+trait DatagramSource {
+    async fn next(&mut self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)>;
+}
+
+impl DatagramSource for DatagramSocket {
+    async fn next(&mut self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
+        self.receive(buffer).await
+    }
+}
+
+/// The messages of one interval.
+struct Batch<'a> {
+    senders: &'a [IpNet],
+    records: Vec<u8>,
+    /// The latest sender that is not among `senders`.
+    refused: Option<IpAddr>,
+}
+
+impl Batch<'_> {
+    fn add(&mut self, datagram: &[u8], sender: IpAddr) {
+        if self.senders.iter().any(|network| network.contains(&sender)) {
+            push_line(datagram, &mut self.records);
+        } else {
+            self.refused = Some(sender);
+        }
+    }
+
+    /// Adds datagrams until the batch is full or due. After an error, it keeps those that it has.
+    async fn fill(
+        &mut self,
+        source: &mut impl DatagramSource,
+        buffer: &mut [u8],
+    ) -> io::Result<()> {
+        let deadline = Instant::now() + BATCH_INTERVAL;
+        while self.records.len() < CHUNK_BYTES && Instant::now() < deadline {
+            let Ok(received) = timeout_at(deadline, source.next(buffer)).await else { break };
+            let (length, sender) = received?;
+            self.add(&buffer[..length], sender.ip());
+        }
+        Ok(())
+    }
+}
 
 impl Listener {
     /// Receives datagrams forever, and reopens the socket after a failure.
@@ -41,33 +87,25 @@ impl Listener {
         let mut buffer = vec![0; MAX_DATAGRAM_BYTES];
         loop {
             // A batch starts with its first datagram, so an idle listener has no timer.
-            let mut received = Some(socket.receive(&mut buffer).await?);
+            let (length, sender) = socket.receive(&mut buffer).await?;
             // The batch counts as unfinished work until this guard, which travels with it, drops.
             let guard = self.gateway.count_as_unanalyzed();
-            let deadline = Instant::now() + BATCH_INTERVAL;
-            let mut records = Vec::new();
-            let mut refused = None;
 
-            while let Some((length, sender)) = received.take() {
-                if senders.iter().any(|network| network.contains(&sender.ip())) {
-                    push_line(&buffer[..length], &mut records);
-                } else {
-                    refused = Some(sender.ip());
-                }
-                if records.len() < CHUNK_BYTES && Instant::now() < deadline {
-                    let next = timeout_at(deadline, socket.receive(&mut buffer)).await;
-                    received = next.ok().transpose()?;
-                }
-            }
-            if let Some(address) = refused {
+            let mut batch = Batch { senders: &senders, records: Vec::new(), refused: None };
+            batch.add(&buffer[..length], sender.ip());
+            let filled = batch.fill(&mut socket, &mut buffer).await;
+            if let Some(address) = batch.refused {
                 self.report(&format!("refused syslog from {address}, which is not in `senders`"));
             }
 
-            let unqueued = self.enqueue(QueuedRecords { records, _guard: guard });
+            let unqueued = self.enqueue(QueuedRecords { records: batch.records, _guard: guard });
             let example = "messages arrive faster than they are analyzed; send them over TCP";
             stats.reject(source, RejectReason::Overload, unqueued + socket.take_drops(), example);
             // Wake the actor that drains the queue. With a full mailbox, it is already due to run.
             let _full = self.mailbox.try_send(SyslogMessage::Received);
+
+            // A failed socket is given up only once its messages are queued or counted.
+            filled?;
         }
     }
 
@@ -75,5 +113,30 @@ impl Listener {
     fn enqueue(&self, batch: QueuedRecords) -> u64 {
         let count = memchr::memchr_iter(b'\n', &batch.records).count() as u64;
         if count > 0 && self.queue.try_send(batch).is_err() { count } else { 0 }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Yields its datagram, and then fails.
+    struct FailingSource(Option<&'static [u8]>);
+
+    impl DatagramSource for FailingSource {
+        async fn next(&mut self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
+            let datagram = self.0.take().ok_or(io::ErrorKind::OutOfMemory)?;
+            buffer[..datagram.len()].copy_from_slice(datagram);
+            Ok((datagram.len(), ([192, 0, 2, 1], 514).into()))
+        }
+    }
+
+    #[tokio::test]
+    async fn receive_error_keeps_the_earlier_messages() {
+        let senders = ["192.0.2.0/24".parse().unwrap()];
+        let mut batch = Batch { senders: &senders, records: Vec::new(), refused: None };
+
+        assert!(batch.fill(&mut FailingSource(Some(b"one")), &mut [0; 8]).await.is_err());
+        assert_eq!(batch.records, b"one\n");
     }
 }
