@@ -388,16 +388,25 @@ async fn explain_at(
     id: FindingId,
     options: ExplainOptions,
 ) -> Result<Vec<ExplainedVerdict>, Error> {
+    let node = &node;
+    request_explanation(id, options, |request| async move { node.data_request(&request).await })
+        .await
+}
+
+/// Asks for a finding's explanation through `send`, in a form that the node's release understands.
+async fn request_explanation<Reply: Future<Output = Result<DataResponse, Error>>>(
+    id: FindingId,
+    options: ExplainOptions,
+    send: impl Fn(DataRequest) -> Reply,
+) -> Result<Vec<ExplainedVerdict>, Error> {
     let ExplainOptions { budget, verify } = options;
     let with_budget =
         |budget: Budget| DataRequest::Explain { id, budget: budget.to_string(), verify };
     let request = budget.map_or(DataRequest::ExplainAsConfigured { id, verify }, with_budget);
 
-    let response = match node.data_request(&request).await {
+    let response = match send(request).await {
         // Older releases must be given a budget.
-        Err(Error::Declined(_)) if budget.is_none() => {
-            node.data_request(&with_budget(DEFAULT_BUDGET)).await
-        }
+        Err(Error::Declined(_)) if budget.is_none() => send(with_budget(DEFAULT_BUDGET)).await,
         response => response,
     };
     match response? {
@@ -524,4 +533,24 @@ fn store_triage(
     update_findings(store, &[(record.id, update.clone())], wall())?;
     let list = query_store(&store.view()?, &prefix_query(&FindingRef::Id(record.id)))?;
     single_match(list, &FindingRef::Id(record.id))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn older_node_explains_with_the_default_budget() {
+        let older_node = |request| async move {
+            let DataRequest::Explain { budget, verify, .. } = request else {
+                return Err(Error::Declined("unknown request".into()));
+            };
+            assert_eq!(budget, DEFAULT_BUDGET.to_string());
+            assert!(verify);
+            Ok(DataResponse::Explained(Vec::new()))
+        };
+
+        let options = ExplainOptions { budget: None, verify: true };
+        assert!(request_explanation(FindingId(1), options, older_node).await.is_ok());
+    }
 }

@@ -124,19 +124,25 @@ impl Actor for Endpoint {
     }
 }
 
-/// Checks the original caller's role and the deny list, as every other route does, and executes the
-/// call.
-async fn serve(admin: &ActorAdmin, call: &[u8]) -> Result<ActorAdminResponse, Error> {
-    let call: AdminCall = decode(call)?;
+/// Checks the original caller's role and the deny list, as every other route does.
+/// `rejection_reason` looks a caller up in that list.
+fn authorize(
+    call: &AdminCall,
+    rejection_reason: impl FnOnce(&Caller) -> Result<Option<String>, Error>,
+) -> Result<(), Error> {
     let identity = call.caller.parse().map_err(Error::rejected)?;
     // The call carries only the caller's identity. The relaying node has seen the certificate and
     // checked that it is not revoked, so it counts here as newer than any revocation.
     let issued = domain::Timestamp::from_micros(i64::MAX);
     let caller = Caller { identity, issued, node: 0, lane: Lane::Control, tenant: None };
     caller.authorize(call.request.permission()).map_err(Error::rejected)?;
-    if let Some(reason) = admin.deps()?.transport.rejection_reason(&caller) {
-        return Err(Error::Rejected(reason));
-    }
+    rejection_reason(&caller)?.map_or(Ok(()), |reason| Err(Error::Rejected(reason)))
+}
+
+/// Executes a call from another node, if its original caller may make it.
+async fn serve(admin: &ActorAdmin, call: &[u8]) -> Result<ActorAdminResponse, Error> {
+    let call: AdminCall = decode(call)?;
+    authorize(&call, |caller| Ok(admin.deps()?.transport.rejection_reason(caller)))?;
 
     let span = call.trace.map_or_else(Span::none, |parent| {
         parent.adopt(info_span!(
@@ -159,5 +165,21 @@ mod tests {
         let call = encode(&AdminCall { caller, user: None, trace: None, request }).unwrap();
         let error = serve(&ActorAdmin::default(), &call).await.unwrap_err().to_string();
         assert!(error.contains("ann has role viewer"), "{error}");
+    }
+
+    #[test]
+    fn deny_list_applies_to_the_original_caller() {
+        let call_by = |name: &str| AdminCall {
+            caller: format!("spiffe://acme/operator/{name}"),
+            user: None,
+            trace: None,
+            request: NodeRequest::Command { path: "node".into(), command: ActorCommand::Kill },
+        };
+        let deny_ann =
+            |caller: &Caller| Ok((caller.operator() == Some("ann")).then(|| "barred".into()));
+
+        assert!(authorize(&call_by("bob"), deny_ann).is_ok());
+        assert!(authorize(&call_by("ann"), deny_ann).is_err());
+        assert!(authorize(&call_by("bob"), |_| Err(Error::rejected("unreadable"))).is_err());
     }
 }

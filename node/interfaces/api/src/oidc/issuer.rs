@@ -174,6 +174,21 @@ impl observability::Reporter for Issuer {
     }
 }
 
+fn check_endpoints(discovery: &DiscoveryDocument) -> Result<(), String> {
+    let endpoints = [
+        &discovery.authorization_endpoint,
+        &discovery.token_endpoint,
+        &discovery.userinfo_endpoint,
+    ];
+    for url in endpoints.into_iter().flatten().chain([&discovery.jwks_uri]) {
+        // A remote issuer must not direct this node's requests at its own loopback services.
+        if !is_safe(url) || is_local(url) && !is_local(&discovery.issuer) {
+            return Err(format!("{url:?} needs HTTPS; only a local issuer may use localhost"));
+        }
+    }
+    Ok(())
+}
+
 fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>), String> {
     let issuer = &settings.issuer;
     let url = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
@@ -183,18 +198,7 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     if discovery.issuer != *issuer {
         return Err(format!("`issuer` differs from the provider's, {:?}", discovery.issuer));
     }
-
-    let endpoints = [
-        &discovery.authorization_endpoint,
-        &discovery.token_endpoint,
-        &discovery.userinfo_endpoint,
-    ];
-    for url in endpoints.into_iter().flatten().chain([&discovery.jwks_uri]) {
-        // A remote issuer must not direct this node's requests at its own loopback services.
-        if !is_safe(url) || is_local(url) && !is_local(issuer) {
-            return Err(format!("{url:?} needs HTTPS; only a local issuer may use localhost"));
-        }
-    }
+    check_endpoints(&discovery)?;
 
     let url = &discovery.jwks_uri;
     let mut keys = get(url, None).map_err(|error| format!("{url}: {error}"))?;
@@ -202,4 +206,23 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     let keys = keys["keys"].as_array_mut().map(std::mem::take).unwrap_or_default();
     let keys = keys.into_iter().filter_map(|key: Value| from_value(key).ok()).collect();
     Ok((discovery, keys))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn keys_need_https_unless_the_issuer_is_local_too() {
+        let check = |issuer: &str, keys: &str| {
+            let document = serde_json::json!({ "issuer": issuer, "jwks_uri": keys });
+            check_endpoints(&from_value(document).unwrap())
+        };
+
+        for keys in ["http://login.example/keys", "http://127.0.0.1/keys", "file:///keys", ""] {
+            assert!(check("https://login.example", keys).is_err(), "{keys}");
+        }
+        assert_eq!(check("https://login.example", "https://keys.example"), Ok(()));
+        assert_eq!(check("http://localhost", "http://127.0.0.1/keys"), Ok(()));
+    }
 }

@@ -32,6 +32,12 @@ const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// The largest output that is read: a table of tens of thousands of blocked addresses.
 const MAX_OUTPUT_BYTES: u64 = 8 << 20;
 
+/// Playbooks may reach the internal network, but never cloud metadata services.
+pub(super) const HOST_EGRESS: EgressPolicy = EgressPolicy { internal: true, plain: true };
+
+/// The destinations of a tenant without host access.
+const PUBLIC_EGRESS: EgressPolicy = EgressPolicy { internal: false, plain: true };
+
 const HOST_ACCESS_ADVICE: &str =
     "the provider can allow it with `watchfire tenants set --host-access true`";
 
@@ -73,15 +79,13 @@ impl ResponseIo for HostExecutor {
 /// Performs a request and blocks until it ends. A failure is `Unsent` if it certainly had no
 /// effect, and `Lost` if it may have had one.
 pub fn perform(request: &IoRequest, tls: TlsOptions) -> IoReply {
-    // Playbooks may reach the internal network, but never cloud metadata services.
-    let allowed = EgressPolicy { internal: true, plain: true };
     match request {
         IoRequest::Program { argv, input, .. } => run_program(argv, input),
         IoRequest::Ssh { login, line, input, .. } => run_program(&login.argv(line), input),
         IoRequest::Http { method, url, headers, body, .. } => {
-            send_http(method, url, headers, body, tls, allowed)
+            send_http(method, url, headers, body, tls, HOST_EGRESS)
         }
-        IoRequest::Ldap(request) => super::ldap::perform(request, &tls, allowed),
+        IoRequest::Ldap(request) => super::ldap::perform(request, &tls, HOST_EGRESS),
         IoRequest::Pause { .. } => IoReply::Unsent("only a run can wait out a pause".into()),
     }
 }
@@ -94,8 +98,7 @@ fn perform_in_public(request: &IoRequest, tls: TlsOptions) -> IoReply {
         ));
     };
 
-    let allowed = EgressPolicy { internal: false, plain: true };
-    send_http(method, url, headers, body, tls, allowed)
+    send_http(method, url, headers, body, tls, PUBLIC_EGRESS)
 }
 
 /// Reports a refused private address, which only a tenant without host access can run into.
@@ -163,6 +166,14 @@ fn read_in_background(pipe: Option<impl Read + Send + 'static>) -> mpsc::Receive
     rx
 }
 
+/// Returns the reply for a URL that must not be requested.
+fn url_refusal(url: &str, allowed: EgressPolicy) -> Option<IoReply> {
+    Some(match allowed.check_url(url).err()? {
+        EgressError::Internal { .. } => private_address_refusal(),
+        error => IoReply::Unsent(error.to_string()),
+    })
+}
+
 fn send_http(
     method: &str,
     url: &str,
@@ -171,10 +182,8 @@ fn send_http(
     tls: TlsOptions,
     allowed: EgressPolicy,
 ) -> IoReply {
-    match allowed.check_url(url) {
-        Ok(()) => {}
-        Err(EgressError::Internal { .. }) => return private_address_refusal(),
-        Err(error) => return IoReply::Unsent(error.to_string()),
+    if let Some(refusal) = url_refusal(url, allowed) {
+        return refusal;
     }
 
     let mut request = ureq::http::Request::builder().method(method).uri(url);
@@ -284,5 +293,17 @@ mod tests {
         let mut child = Command::new("sleep").arg("10").spawn().unwrap();
         assert_eq!(wait_or_kill(&mut child, Duration::from_millis(10)), None);
         assert_eq!(child.wait().unwrap().code(), None);
+    }
+
+    #[test]
+    fn metadata_url_is_refused_even_with_host_access() {
+        for host in ["169.254.169.254", "[::ffff:169.254.169.254]", "[fd00:ec2::254]", "2852039166"]
+        {
+            for allowed in [HOST_EGRESS, PUBLIC_EGRESS] {
+                let refusal = url_refusal(&format!("http://{host}/"), allowed);
+                assert!(matches!(refusal, Some(IoReply::Unsent(_))), "{host}");
+            }
+        }
+        assert_eq!(url_refusal("http://10.0.0.1/", HOST_EGRESS), None);
     }
 }

@@ -10,7 +10,7 @@ use response::actions::IoReply;
 use response::actions::ldap::{LDAPS_PORT, LdapEntry, LdapOperation, LdapRequest};
 use std::collections::HashSet;
 use std::io;
-use std::net::{SocketAddr, TcpStream};
+use std::net::{IpAddr, SocketAddr, TcpStream};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;
@@ -54,13 +54,18 @@ fn connect(url: &str, allowed: EgressPolicy) -> Result<TcpStream, Error> {
 
     let mut last_error = io::Error::from(io::ErrorKind::NotFound);
     for address in platform::net::resolve(host)? {
-        allowed.check(address)?;
-        match TcpStream::connect_timeout(&SocketAddr::new(address, port), STAGE_TIMEOUT) {
+        match TcpStream::connect_timeout(&destination(address, port, allowed)?, STAGE_TIMEOUT) {
             Ok(stream) => return Ok(stream),
             Err(error) => last_error = error,
         }
     }
     Err(last_error.into())
+}
+
+/// Returns the socket address to connect to, if it is allowed.
+fn destination(address: IpAddr, port: u16, allowed: EgressPolicy) -> Result<SocketAddr, Error> {
+    allowed.check(address)?;
+    Ok(SocketAddr::new(address, port))
 }
 
 async fn exchange(
@@ -120,4 +125,20 @@ fn decode_entry(entry: ResultEntry) -> LdapEntry {
 
     let attributes = bin_attrs.into_iter().map(|(name, values)| (name.to_lowercase(), values));
     LdapEntry { dn, attributes: attributes.collect() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    use crate::adapters::action_executor::HOST_EGRESS;
+
+    #[test]
+    fn metadata_address_is_no_destination() {
+        let check = |address: &str| destination(address.parse().unwrap(), LDAPS_PORT, HOST_EGRESS);
+        for address in ["169.254.169.254", "fd00:ec2::254"] {
+            assert!(matches!(check(address), Err(Error::Egress(_))), "{address}");
+        }
+        assert!(check("10.0.0.1").is_ok());
+    }
 }
