@@ -78,8 +78,8 @@ fn map_locates_the_listed_incidents() {
     session.wait_for(&link, "1 open incident with this filter");
     session.wait_for("/incidents?map=on&view=closed", "No listed incident has a country");
 
-    // Germany is only a destination, of a scan from inside and of one from outside.
-    for scanner in ["10.0.9.66", VAGUE] {
+    // Germany is only a destination, of scans from inside, outside and an unlocated address.
+    for scanner in ["10.0.9.66", VAGUE, "192.0.2.201"] {
         fs::write(cluster.dir().join(scanner), Conn::scan(scanner, BERLIN)).unwrap();
         cluster.run(&format!("send {scanner} --to us-1"));
     }
@@ -87,5 +87,8 @@ fn map_locates_the_listed_incidents() {
     let page = session.wait_for("/incidents?map=on&q=country:DE", "country%3AUS");
     let map = between(&page, "id=\"world\"", "</section>");
     assert!(!map.contains("Germany"), "{map}");
-    assert!(map.contains("1 without a country"), "{map}");
+    assert!(map.contains("without a country"), "{map}");
+    for (search, count) in [("source_country:DE", 0), ("source_country:us class:scan", 1)] {
+        assert_eq!(findings(cluster.dir(), &["--search", search]).len(), count, "{search}");
+    }
 }

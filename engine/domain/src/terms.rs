@@ -135,6 +135,15 @@ impl Terms {
             .map(|(_, _, name)| name.as_str())
     }
 
+    /// Returns the countries that events came from. Those of other parties have the last rank,
+    /// because older releases could not decode another kind of term.
+    pub fn source_countries(&self) -> impl Iterator<Item = &str> {
+        self.0
+            .iter()
+            .filter(|(kind, rank, _)| *kind == TermKind::Country && *rank != TermRank::LAST)
+            .map(|(_, _, code)| code.as_str())
+    }
+
     /// Returns the terms of one kind, those of the most severe events first.
     pub fn of(&self, kind: TermKind) -> impl Iterator<Item = &str> {
         self.iter().filter(move |(other, _)| *other == kind).map(|(_, text)| text)
@@ -168,5 +177,17 @@ mod tests {
             prop_assert!(!all.chunks(parts).any(|part| joined.join(&collect(part))));
             prop_assert!(joined.of(TermKind::User).count() <= MAX_TERMS_PER_KIND);
         }
+    }
+
+    #[test]
+    fn country_is_a_source_if_any_event_came_from_it() {
+        let source = TermRank::new(Severity::Informational, Timestamp::from_micros(0));
+        let mut terms = Terms::default();
+        for (code, rank) in [("DE", TermRank::LAST), ("JP", source), ("JP", TermRank::LAST)] {
+            terms.add(TermKind::Country, rank, code);
+        }
+
+        assert!(terms.source_countries().eq(["JP"]));
+        assert!(terms.of(TermKind::Country).eq(["JP", "DE"]));
     }
 }

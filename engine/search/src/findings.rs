@@ -34,6 +34,8 @@ enum Test {
     HasContext(TermKind),
     Network(Field, IpNet),
     Context(TermKind, String),
+    /// This country of a source, or any for `None`.
+    SourceCountry(Option<String>),
     Severity(Severity),
     Status(TriageStatus),
     /// A user, and the findings of that user's incidents.
@@ -96,6 +98,10 @@ impl Candidate<'_> {
                     if *kind == TermKind::Asn { term == text } else { contains(term, text) }
                 })
             }
+            Test::SourceCountry(wanted) => filing
+                .iter()
+                .flat_map(|filing| filing.terms.source_countries())
+                .any(|code| wanted.as_ref().is_none_or(|wanted| code.eq_ignore_ascii_case(wanted))),
             Test::Severity(severity) => record.effective_severity() == *severity,
             Test::Status(status) => finding_status(record.triage()) == *status,
             Test::Assignee(name, inherited) => {
@@ -173,6 +179,10 @@ impl Query {
                     | Test::Assessment(..)
             )
         })
+    }
+
+    pub fn uses_source_country(&self) -> bool {
+        self.tests.iter().any(|test| matches!(test, Test::SourceCountry(_)))
     }
 
     pub fn matches(&self, record: &ReplicatedFinding, filing: Option<&Filing>) -> bool {

@@ -88,7 +88,15 @@ impl Collector<'_> {
             return;
         }
         for domain::context::Searchable { attribute, kind, .. } in Attribute::SEARCHABLE {
-            self.add_all(kind, Party::ALL.iter().filter_map(|party| attribute.get(event, *party)));
+            for party in Party::ALL {
+                let Some(value) = attribute.get(event, party) else { continue };
+                // The rank tells `Terms::source_countries` which countries to leave out.
+                if kind == TermKind::Country && party != Party::Source {
+                    self.is_changed |= self.terms.add(kind, TermRank::LAST, &value);
+                } else {
+                    self.add(kind, &value);
+                }
+            }
         }
     }
 

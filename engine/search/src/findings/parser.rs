@@ -43,7 +43,7 @@ const MAX_COMPILED_REGEX_BYTES: usize = 1 << 20;
 const MAX_SHOWN_CHARS: usize = 60;
 
 /// The fields of a search, each with an example value and the values that it covers.
-pub const FIELDS: [(&str, &str, &str); 30] = [
+pub const FIELDS: [(&str, &str, &str); 31] = [
     ("user", "nadia.d", "An account in the finding's events"),
     ("host", "ws014", "The finding's host, by name, address or network"),
     ("ip", "10.20.32.0/24", "Any address, or any in a network"),
@@ -64,6 +64,7 @@ pub const FIELDS: [(&str, &str, &str); 30] = [
     ("zone", "dmz", "The zone of a host or account"),
     ("criticality", "high", "Exactly this criticality of a host or account"),
     ("country", "DE", "The country of an address"),
+    ("source_country", "DE", "The country that an event came from"),
     ("asn", "64500", "The autonomous system of an address"),
     ("severity", "high", "Exactly this severity, or a comparison such as `>=high`"),
     ("status", "in-progress", "Open, in-progress or closed"),
@@ -389,8 +390,24 @@ fn context_field(name: &str) -> Option<(Attribute, TermKind)> {
     Some((attribute, kind))
 }
 
+/// Returns the test for a field of the context, or else the kind of value that the field expects.
+fn context_test(name: &str, value: &str) -> Option<Result<Test, String>> {
+    let is_source = name == "source_country";
+    let (attribute, kind) = context_field(if is_source { "country" } else { name })?;
+    let value = context::normalize(attribute, value);
+    if let Err(expected) = context::check_value(attribute, value) {
+        return Some(Err(expected.to_string()));
+    }
+
+    let value = value.to_owned();
+    Some(Ok(if is_source { Test::SourceCountry(Some(value)) } else { Test::Context(kind, value) }))
+}
+
 /// Returns the test for a value with wildcards.
 fn pattern(name: &str, value: &str) -> Result<Test, String> {
+    if value == "*" && name == "source_country" {
+        return Ok(Test::SourceCountry(None));
+    }
     if value == "*"
         && let Some((_, kind)) = context_field(name)
     {
@@ -469,11 +486,8 @@ const fn is_hex(c: char) -> bool {
 /// Returns the tests for a value of the field `name`, which is empty for a word without a field.
 fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
     let invalid = |expected: &str| format!("`{name}:` needs {expected}, not {}", shown(value));
-    if let Some((attribute, kind)) = context_field(name) {
-        let value = context::normalize(attribute, value);
-        context::check_value(attribute, value)
-            .map_err(|expected| invalid(&expected.to_string()))?;
-        return Ok(vec![Test::Context(kind, value.to_owned())]);
+    if let Some(test) = context_test(name, value) {
+        return Ok(vec![test.map_err(|expected| invalid(&expected))?]);
     }
 
     let text = |field| Test::Text(field, value.to_owned());

@@ -11,7 +11,7 @@ use axum::http::header::{CONTENT_ENCODING, CONTENT_LENGTH, HeaderMap};
 use axum::http::request::Parts;
 use coordination::control_log::access::AuthenticatedCaller;
 use datapath::message::Durability;
-use domain::{Host, Text};
+use domain::Text;
 use flate2::read::MultiGzDecoder;
 use futures_util::StreamExt as _;
 use host::timezone::Timezone;
@@ -105,11 +105,6 @@ fn source_name(caller: &AuthenticatedCaller) -> String {
 }
 
 impl ApiState {
-    /// Returns a host's country in the context tables. Only a cluster node has them.
-    pub fn country_of(&self, host: &Host) -> Option<Text> {
-        self.uploads.as_ref()?.gateway.country_of(host)
-    }
-
     /// Returns the site of an upload: that of the key, or else the one in the query.
     fn select_site(
         &self,

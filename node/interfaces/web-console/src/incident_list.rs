@@ -11,7 +11,7 @@ use super::findings::{query_error, query_help};
 use super::widgets::{error_panel, icon, url_encode};
 use super::{Console, PageContent, PageRequest};
 use admin::query::Query;
-use domain::Severity;
+use domain::{Filings, Severity};
 use formatting::{number, plural, severity_key};
 use incidents::IncidentRecord;
 use incidents::targets::ResponseTargets;
@@ -165,7 +165,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         Ok(positions) => {
             let found: Vec<_> =
                 positions.iter().map(|at| &snapshot.records.incidents[*at]).collect();
-            results(api, request, &found, &snapshot)
+            results(api, request, &found, &snapshot.filings)
         }
         Err(error) => unavailable(error.to_string()),
     }
@@ -187,7 +187,7 @@ fn results(
     api: &Console,
     request: &PageRequest,
     found: &[&IncidentRecord],
-    snapshot: &FindingSnapshot,
+    filings: &Filings,
 ) -> PageContent {
     let requested = VIEWS.into_iter().find(|(name, ..)| *name == request.param("view"));
     let (view, _, noun) = requested.unwrap_or(VIEWS[0]);
@@ -239,7 +239,7 @@ fn results(
 
     let mut panels = Vec::new();
     if has_map(request) {
-        panels.push(map::render(api, request, &listed, snapshot));
+        panels.push(map::render(request, &listed, filings));
     }
     panels.push(table::render(api, request, &listed));
     PageContent::single_column("Incidents", head, panels)

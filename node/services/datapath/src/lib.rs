@@ -75,8 +75,7 @@ use cluster::replication::Replication;
 use cluster::topology::ClusterView;
 use cluster::transport::Transport;
 use detection::rules::RuleSet;
-use domain::context::Attribute;
-use domain::{Host, Text};
+use domain::Text;
 use filing_replication::FilingReplicator;
 use ingest::Ingest;
 use limits::{ANALYZE_ATTEMPTS, MAX_CONCURRENT_APPENDS};
@@ -227,12 +226,6 @@ impl DataPath {
     /// Returns the rules in use, once the node runs.
     pub fn rules(&self) -> Result<Arc<RuleSet>, DataPathUnavailable> {
         Ok(self.running()?.ingest.rules.current())
-    }
-
-    /// Returns the country that the context tables give for a host, once the node runs.
-    pub fn country_of(&self, host: &Host) -> Option<Text> {
-        let attributes = self.rules().ok()?.context.current().host(host);
-        attributes.get(&Attribute::Country)?.as_str().map(Text::from)
     }
 
     /// Archives and analyzes the records that `sender` has pushed. Under overload, those of a

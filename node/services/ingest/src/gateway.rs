@@ -22,7 +22,7 @@ use datapath::limits::{CHUNK_BYTES, MAX_APPEND_WEIGHT, MAX_RECORD_BYTES};
 use datapath::message::{Durability, quarantine_samples};
 use datapath::registers::{self, Registers, WaitFor};
 use datapath::{DataPath, DataPathUnavailable};
-use domain::{Host, IntakeCounts, Text};
+use domain::{IntakeCounts, Text};
 use headers::HeaderStore;
 use host::clock::{Clock as _, SystemClock, set_reference_date};
 use host::timezone::Timezone;
@@ -152,11 +152,6 @@ impl Gateway {
 
     fn data(&self) -> Result<Arc<DataPath>, Error> {
         self.data.upgrade().ok_or(Error::Stopped)
-    }
-
-    /// Returns the country with which events of this host are enriched.
-    pub fn country_of(&self, host: &Host) -> Option<Text> {
-        self.data().ok()?.country_of(host)
     }
 
     pub fn stats(&self) -> &IngestStats {

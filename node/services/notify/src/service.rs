@@ -34,7 +34,12 @@ impl Notifier {
         if !config.spec.is_legacy() && !self.deps.view.supports(Feature::Integrations) {
             return Err(DocumentRejection::ChannelNeedsUpgrade);
         }
-        if config.spec.filter.incidents && !self.deps.view.supports(Feature::IncidentChannels) {
+
+        // The field `source_country` is as recent as channels for incidents.
+        let filter = &config.spec.filter;
+        let search = filter.search(domain::Timestamp::default());
+        let is_recent = filter.incidents || search.is_ok_and(|query| query.uses_source_country());
+        if is_recent && !self.deps.view.supports(Feature::IncidentChannels) {
             return Err(DocumentRejection::ChannelNeedsUpgrade);
         }
         config

@@ -4,11 +4,8 @@
 //! derived from Natural Earth; see `world/README.md`.
 
 use super::url_with;
-use crate::finding_cache::FindingSnapshot;
-use crate::{Console, PageRequest};
-use domain::entity::Entity;
-use domain::terms::TermKind;
-use domain::{FindingId, Severity};
+use crate::PageRequest;
+use domain::{Filings, Severity};
 use formatting::{number, plural};
 use incidents::IncidentRecord;
 use maud::{Markup, html};
@@ -62,7 +59,7 @@ impl Country {
 
     /// Returns the URL of the current list, narrowed to this country.
     fn url(&self, request: &PageRequest) -> String {
-        let term = format!("country:{}", self.code);
+        let term = format!("source_country:{}", self.code);
         let query = match request.param("q").trim() {
             current if current.is_empty() || current == term => term,
             current => format!("({current}) {term}"),
@@ -78,36 +75,21 @@ fn parse_code(text: &str) -> Option<String> {
     is_code.then(|| text.to_ascii_uppercase())
 }
 
-/// Returns the codes of the countries that a finding's events come from.
-///
-/// A finding's terms mix the countries of sources and destinations. A finding about a host has that
-/// host as its source, which tells them apart. Any other finding counts for all of its countries.
-fn source_countries(api: &Console, snapshot: &FindingSnapshot, id: FindingId) -> Vec<String> {
-    let Some(filing) = snapshot.filings.get(&id) else { return Vec::new() };
-    let codes: Vec<String> = filing.terms.of(TermKind::Country).filter_map(parse_code).collect();
-
-    match snapshot.record(id).map(|record| &record.entity) {
-        Some(Entity::Host(source)) if source.is_internal() => Vec::new(),
-        Some(Entity::Host(source)) if codes.len() > 1 => {
-            let own = api.country_of(source).and_then(|country| parse_code(&country));
-            // The tables may have changed since, and the circle's link searches the terms.
-            own.filter(|code| codes.contains(code)).map_or(codes, |code| vec![code])
-        }
-        _ => codes,
-    }
+/// Returns the codes of the countries that an incident's events come from.
+fn source_countries(incident: &IncidentRecord, filings: &Filings) -> BTreeSet<String> {
+    incident
+        .findings()
+        .filter_map(|id| filings.get(&id))
+        .flat_map(|filing| filing.terms.source_countries())
+        .filter_map(parse_code)
+        .collect()
 }
 
-pub fn render(
-    api: &Console,
-    request: &PageRequest,
-    incidents: &[&IncidentRecord],
-    snapshot: &FindingSnapshot,
-) -> Markup {
+pub fn render(request: &PageRequest, incidents: &[&IncidentRecord], filings: &Filings) -> Markup {
     let mut by_code = BTreeMap::<String, Country>::new();
     let mut unlocated = 0;
     for incident in incidents {
-        let codes: BTreeSet<String> =
-            incident.findings().flat_map(|id| source_countries(api, snapshot, id)).collect();
+        let codes = source_countries(incident, filings);
         unlocated += u64::from(codes.is_empty());
         for code in codes {
             let country = by_code.entry(code).or_insert_with_key(|code| Country::new(code));
