@@ -175,6 +175,11 @@ impl PointIndex {
                 let distance = self.distance(point, row);
                 insert(&mut best, Neighbour { distance, point: point as u32 });
             }
+
+            // A routine event equals hundreds of points, and later ones lose the tie.
+            if best[K - 1].distance == 0.0 {
+                break;
+            }
             threshold = self.prune_threshold(limit.min(best[K - 1].distance), &quantized);
         }
         best
