@@ -1,8 +1,15 @@
 //! Searches log files by parsing every record.
 //!
+//! Other threads read the logs and test their events. This one collects the matches in file order,
+//! so that sums, limits and hints are the same on any number of cores.
+//!
 //! A search has a filter and a goal, which lists the outputs and the period. A gap is a part
 //! of the input that could not be searched. The census notes which of the query's fields occur in
 //! events, so that the result can point out unknown fields.
+
+mod matcher;
+mod pool;
+mod reader;
 
 use super::Arguments;
 use super::output::Printer;
@@ -11,21 +18,18 @@ use crate::backend::BackendArgs;
 use crate::paths;
 use crate::prompt::progress_bar;
 use anyhow::Result;
-use detection::rules::{EventView, WindowValues};
-use domain::{Event, SourceId, Timestamp};
-use enrichment::ContextTables;
-use host::{ByteSource, InputLocation};
+use detection::rules::EventView;
+use domain::Event;
 use indicatif::ProgressBar;
-use parsers::{Decoder, DecoderOptions};
-use search::{Collector, Gap, Row, Search, StoredRow, TimeRange, rejected_event};
+use matcher::{Candidate, Matcher, Matches, is_count_of_all};
+use reader::Reading;
+use search::{Collector, Gap, Row, Search, StoredRow, TimeRange};
 use standalone::RejectedInput;
+use std::sync::Arc;
 
 struct FileSearch<'a> {
     search: &'a Search,
-    options: DecoderOptions,
-    tables: &'a ContextTables,
-    /// The start of the search, used to date records that could not be parsed.
-    started: Timestamp,
+    matcher: &'a Matcher<'a>,
     progress: &'a ProgressBar,
     found: Collector,
     /// The logs that could not be read completely.
@@ -38,59 +42,25 @@ struct FileSearch<'a> {
 }
 
 impl FileSearch<'_> {
-    /// Searches one log. An error while reading it becomes a gap in the result.
-    fn read_log(&mut self, input: &InputLocation, printer: &mut Printer) -> Result<()> {
-        let name = input.to_string();
-        let mut source = ByteSource::open(input)?;
-        let mut decoder = Decoder::new(SourceId(0), self.options.clone());
-        // Makes the decoder keep the records that it rejects, so that they can be searched too.
-        decoder.note_records();
-
-        let mut chunk = Vec::new();
-        let mut is_open = true;
-        while is_open {
-            chunk.clear();
-            is_open = match source.read_chunk(&mut chunk) {
-                Ok(bytes) => bytes > 0,
-                Err(error) => {
-                    self.add_gap(&name, error.to_string());
-                    false
-                }
-            };
-            self.progress.inc(chunk.len() as u64);
-
-            decoder.push(&chunk);
-            if !is_open {
-                decoder.finish();
-            }
-            self.add_decoded(&name, &mut decoder);
-            self.flush_pending(printer)?;
+    fn collect(&mut self, source: &str, matches: Matches, printer: &mut Printer) -> Result<()> {
+        self.found.searched += matches.searched;
+        self.found.matched += matches.counted;
+        for candidate in &matches.candidates {
+            self.add(source, candidate);
+        }
+        for reason in matches.problems {
+            self.add_gap(source, reason);
         }
 
-        for reason in source.problems() {
-            self.add_gap(&name, reason);
+        let census = &self.found.extension.census;
+        if self.search.filter.event_fields().all(|field| census.has_seen(field)) {
+            self.matcher.close_census();
         }
-        Ok(())
+        self.flush_pending(printer)
     }
 
     fn add_gap(&mut self, source: &str, reason: String) {
         self.missing.push(Gap::new(source, TimeRange::ALL, reason));
-    }
-
-    /// Searches the decoder's events, and the records that it has rejected.
-    fn add_decoded(&mut self, source: &str, decoder: &mut Decoder) {
-        while let Some(mut batch) = decoder.flush_batch() {
-            self.tables.enrich(&mut batch.events);
-            for event in &batch.events {
-                self.add(source, event, batch.raw(event));
-            }
-
-            for record in decoder.take_notes().rejected {
-                let mut event = rejected_event(&record, self.started);
-                self.tables.enrich(std::slice::from_mut(&mut event));
-                self.add(source, &event, &record.raw);
-            }
-        }
     }
 
     /// Prints the pending matches, or passes them to the sorter.
@@ -110,28 +80,13 @@ impl FileSearch<'_> {
         printer.page(self.search.present(rows.into_iter(), census, &keep_context))
     }
 
-    /// Tests one event against the search, and records it if it matches.
-    fn add(&mut self, source: &str, event: &Event, raw: &[u8]) {
-        let goal = &self.search.goal;
-        let windows = WindowValues::default();
-        if !goal.range.contains(event.time) {
-            return;
+    fn add(&mut self, source: &str, candidate: &Candidate) {
+        let Candidate { event, raw, .. } = candidate;
+        let view = EventView::new(event, &self.matcher.windows, raw.as_bytes());
+        if candidate.is_for_census {
+            self.found.extension.census.observe(&view, self.search.filter.event_fields());
         }
-
-        self.found.searched += 1;
-        let raw = String::from_utf8_lossy(raw);
-        let view = EventView::new(event, &windows, raw.as_bytes());
-        let filter = &self.search.filter;
-
-        // When a node searches its archive, it parses an event only if the match depends on the
-        // event's own fields. The census observes the same events here, to give the same hints.
-        let census = &mut self.found.extension.census;
-        let is_any_unseen = filter.event_fields().any(|field| !census.has_seen(field));
-        if is_any_unseen && filter.needs_event_fields(&view) {
-            census.observe(&view, filter.event_fields());
-        }
-
-        if !filter.matches(&view) {
+        if !candidate.is_for_result {
             return;
         }
 
@@ -139,7 +94,7 @@ impl FileSearch<'_> {
             time: event.time,
             source: source.into(),
             offset: event.position.offset,
-            raw: raw.to_string(),
+            raw: raw.clone(),
             event: Row::encode_event(event),
             ..StoredRow::default()
         };
@@ -148,7 +103,7 @@ impl FileSearch<'_> {
                 self.found.matched += 1;
                 pending.push(row());
             }
-            None => self.found.add_match(goal, &view, source, row),
+            None => self.found.add_match(&self.search.goal, &view, source, row),
         }
     }
 }
@@ -158,10 +113,16 @@ const fn keep_context(_: &mut [Event]) {}
 
 pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Printer) -> Result<()> {
     let (logs, problems) = paths::require_logs(&arguments.logs, "search")?;
+    let logs: Vec<_> = logs.iter().map(|log| log.location.clone()).collect();
     let options = arguments.dates.options_with(arguments.parsers.load(None)?);
-    // The same as `--state` without a directory.
-    let local_state = BackendArgs { state: Some(None), cluster: None };
-    let tables = crate::commands::context::fetch_tables(&local_state)?.current();
+    let tables = if is_count_of_all(search) {
+        Arc::default()
+    } else {
+        // The same as `--state` without a directory.
+        let local_state = BackendArgs { state: Some(None), cluster: None };
+        crate::commands::context::fetch_tables(&local_state)?.current()
+    };
+    let matcher = Matcher::new(search, &tables, host::clock::wall());
 
     // The limit is 0 if the result is computed by commands such as `count`.
     let prints_all = arguments.all && search.goal.limit > 0;
@@ -169,9 +130,7 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
     let progress = progress_bar(None, "{spinner} {bytes} searched ({elapsed})");
     let mut state = FileSearch {
         search,
-        options,
-        tables: &tables,
-        started: host::clock::wall(),
+        matcher: &matcher,
         progress: &progress,
         found: Collector::default(),
         missing: Vec::new(),
@@ -182,9 +141,8 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
     for RejectedInput { name, reason } in problems {
         state.add_gap(&name, reason);
     }
-    for input in logs.iter().map(|log| &log.location) {
-        state.read_log(input, printer)?;
-    }
+    Reading::new(&matcher, options, &progress, platform::task::cores())
+        .run(&logs, &mut |source, matches| state.collect(source, matches, printer))?;
     progress.finish_and_clear();
 
     if let Some(sorter) = state.sorter.take() {
