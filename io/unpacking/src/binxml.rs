@@ -8,13 +8,18 @@
 //! XML is a stream of one-byte *tokens*, each followed by its data. A *template* is an XML tree
 //! with numbered placeholders (*substitutions*). For example, `<Data Name="User">%0</Data>` with
 //! the value `jo` becomes `"User": "jo"`.
+//!
+//! This file expands a record into a tree, which is slow. [`RecordWriter`] does that once for all
+//! records that differ only in their values.
 
+mod layout;
 mod values;
+
+pub(crate) use layout::RecordWriter;
 
 use serde_json::{Map, Value as Json};
 use std::cell::Cell;
-use std::ops::Range;
-use values::{unsigned, utf16};
+use values::{RawValue, unsigned, utf16};
 
 /// The maximum nesting of elements and templates. Real records have about six levels.
 const MAX_DEPTH: usize = 32;
@@ -44,11 +49,26 @@ const FRAGMENT_HEADER: u8 = 0x0f;
 /// A flag of tokens. On a start tag, it means that attributes follow.
 const HAS_MORE: u8 = 0x40;
 
-/// A decoder for the records of one chunk.
-pub(crate) struct RecordDecoder<'a> {
-    chunk: &'a [u8],
-    /// The bytes to which the rest of the chunk may still expand.
-    budget: Cell<usize>,
+/// The bytes to which the rest of a chunk may still expand.
+struct Budget(Cell<usize>);
+
+impl Budget {
+    const fn new() -> Self {
+        Self(Cell::new(MAX_EXPANDED_BYTES))
+    }
+
+    /// Deducts `bytes`. Fails if fewer are left.
+    fn charge(&self, bytes: usize) -> Option<()> {
+        self.0.set(self.0.get().checked_sub(bytes)?);
+        Some(())
+    }
+}
+
+/// A decoder that expands records into trees.
+struct RecordDecoder<'a> {
+    budget: &'a Budget,
+    /// Returns the JSON that stands for an argument in the tree.
+    convert: fn(&Argument<'_>) -> Option<Json>,
 }
 
 /// A bounded read position within a chunk.
@@ -91,6 +111,52 @@ impl<'a> ChunkCursor<'a> {
         let units = self.u16()?;
         Some(utf16(self.take(units * 2)?))
     }
+
+    /// Reads a reference to a template, and returns its XML. It is stored inline at its first use.
+    fn template(&mut self) -> Option<Self> {
+        self.take(5)?; // One unused byte, and the template's ID.
+        let offset = self.u32()?;
+        let mut definition = Self { chunk: self.chunk, pos: offset, end: self.chunk.len() };
+        definition.take(20)?; // Offset of the next template, and GUID.
+        let size = definition.u32()?;
+        let template = definition.split(size)?;
+
+        if offset == self.pos {
+            self.pos = template.end;
+        }
+        Some(template)
+    }
+
+    /// Reads the values of a template instance: their sizes and types, and then their data.
+    fn read_arguments(&mut self, arguments: &mut Vec<Argument<'a>>) -> Option<()> {
+        const DESCRIPTOR_BYTES: usize = 4;
+
+        let count = self.u32()?;
+        let start = self.pos;
+        let descriptors = self.take(count.checked_mul(DESCRIPTOR_BYTES)?)?;
+        let (descriptors, _) = descriptors.as_chunks::<DESCRIPTOR_BYTES>();
+
+        arguments.reserve(count);
+        for (index, &[size_low, size_high, kind, _]) in descriptors.iter().enumerate() {
+            let data = self.split(u16::from_le_bytes([size_low, size_high]).into())?;
+            arguments.push(Argument { id: start + index * DESCRIPTOR_BYTES, kind, data });
+        }
+        Some(())
+    }
+}
+
+/// A value or a piece of binary XML that a template instance supplies for a substitution.
+struct Argument<'a> {
+    /// The offset of the argument's size and type. That of its data is not unique if it is empty.
+    id: usize,
+    kind: u8,
+    data: ChunkCursor<'a>,
+}
+
+impl<'a> Argument<'a> {
+    fn value(&self) -> RawValue<'a> {
+        RawValue { kind: self.kind, bytes: &self.data.chunk[self.data.pos..self.data.end] }
+    }
 }
 
 enum Substitution<'a> {
@@ -110,32 +176,12 @@ struct Element {
 }
 
 impl<'a> RecordDecoder<'a> {
-    pub const fn new(chunk: &'a [u8]) -> Self {
-        Self { chunk, budget: Cell::new(MAX_EXPANDED_BYTES) }
-    }
-
-    /// Appends the record in the range `record` to `out` as a line of JSON.
-    pub fn write(&self, record: Range<usize>, out: &mut Vec<u8>) -> Option<()> {
-        let mut cursor = ChunkCursor { chunk: self.chunk, pos: record.start, end: record.end };
-        // The record starts outside any template, at depth 0. A nameless element around it makes
-        // its root a member, as in `{"Event": ..}`.
-        let content = self.content(&mut cursor, None, 0)?;
-        let event = Element { name: String::new(), attributes: Vec::new(), content }.json();
-
-        let before = out.len();
-        let written = event.is_object() && serde_json::to_writer(&mut *out, &event).is_ok();
-        if !written {
-            out.truncate(before);
-            return None;
-        }
-        out.push(b'\n');
-        Some(())
-    }
-
-    /// Deducts from the bytes to which the chunk may expand. Fails if they are used up.
-    fn charge(&self, bytes: usize) -> Option<()> {
-        self.budget.set(self.budget.get().checked_sub(bytes)?);
-        Some(())
+    /// Expands a record. A nameless element around it makes its root a member, as in
+    /// `{"Event": ..}`.
+    fn expand(&self, mut record: ChunkCursor<'a>) -> Option<Element> {
+        // The record starts outside any template, at depth 0.
+        let content = self.content(&mut record, None, 0)?;
+        Some(Element { name: String::new(), attributes: Vec::new(), content })
     }
 
     /// Parses the content of an element or stream. In a template, `values` fill the substitutions.
@@ -147,7 +193,7 @@ impl<'a> RecordDecoder<'a> {
     ) -> Option<Vec<Item>> {
         let mut content = Vec::new();
         while depth < MAX_DEPTH && cursor.pos < cursor.end {
-            self.charge(1)?;
+            self.budget.charge(1)?;
             let token = cursor.u8()?;
             match token & !HAS_MORE {
                 END_OF_STREAM | END_TAG => return Some(content),
@@ -184,7 +230,7 @@ impl<'a> RecordDecoder<'a> {
 
         let mut attributes: Vec<(String, Vec<Item>)> = Vec::new();
         loop {
-            self.charge(1)?;
+            self.budget.charge(1)?;
             match cursor.u8()? & !HAS_MORE {
                 CLOSE_START_TAG => {
                     let content = self.content(cursor, values, depth + 1)?;
@@ -203,7 +249,7 @@ impl<'a> RecordDecoder<'a> {
     /// Parses a name reference. The name is stored inline at its first use.
     fn name(&self, cursor: &mut ChunkCursor<'a>) -> Option<String> {
         let offset = cursor.u32()?;
-        let mut target = ChunkCursor { chunk: self.chunk, pos: offset, end: self.chunk.len() };
+        let mut target = ChunkCursor { pos: offset, end: cursor.chunk.len(), ..*cursor };
         target.take(6)?; // Offset of the next name, and hash.
         let name = target.text()?;
         target.take(2)?; // Terminator.
@@ -211,7 +257,7 @@ impl<'a> RecordDecoder<'a> {
         if offset == cursor.pos {
             cursor.pos = target.pos;
         }
-        self.charge(name.len())?;
+        self.budget.charge(name.len())?;
         Some(name)
     }
 
@@ -241,7 +287,7 @@ impl<'a> RecordDecoder<'a> {
                 return match values?.get(number)? {
                     &Substitution::Xml(mut xml) => self.content(&mut xml, None, depth + 1),
                     Substitution::Value(value) => {
-                        self.charge(copy_size(value))?;
+                        self.budget.charge(copy_size(value))?;
                         Some(vec![Item::Value(value.clone())])
                     }
                 };
@@ -249,41 +295,26 @@ impl<'a> RecordDecoder<'a> {
             _ => return None,
         };
 
-        self.charge(text.len())?;
+        self.budget.charge(text.len())?;
         Some(vec![Item::Value(text.into())])
     }
 
-    /// Expands a template with the values that follow. It is stored inline at its first use.
+    /// Expands a template with the values that follow.
     fn instance(&self, cursor: &mut ChunkCursor<'a>, depth: usize) -> Option<Vec<Item>> {
-        cursor.take(5)?; // One unused byte, and the template's ID.
-        let offset = cursor.u32()?;
-        let mut template = ChunkCursor { chunk: self.chunk, pos: offset, end: self.chunk.len() };
-        template.take(20)?; // Offset of the next template, and GUID.
-        let size = template.u32()?;
-        let mut template = template.split(size)?;
-        if offset == cursor.pos {
-            cursor.pos = template.end;
-        }
+        let mut template = cursor.template()?;
+        let mut arguments = Vec::new();
+        cursor.read_arguments(&mut arguments)?;
 
-        let values = self.substitutions(cursor)?;
-        self.content(&mut template, Some(&values), depth + 1)
-    }
-
-    /// Parses the values of a template instance: their sizes and types, and then their data.
-    fn substitutions(&self, cursor: &mut ChunkCursor<'a>) -> Option<Vec<Substitution<'a>>> {
-        let count = cursor.u32()?;
-        let (descriptors, _) = cursor.take(count.checked_mul(4)?)?.as_chunks::<4>();
-
-        let mut substitutions = Vec::new();
-        for &[size_low, size_high, kind, _] in descriptors {
-            let data = cursor.split(u16::from_le_bytes([size_low, size_high]).into())?;
-            self.charge(data.end - data.pos)?;
-            substitutions.push(match kind {
-                values::BINARY_XML => Substitution::Xml(data),
-                _ => Substitution::Value(values::to_json(kind, &data.chunk[data.pos..data.end])),
+        let mut substitutions = Vec::with_capacity(arguments.len());
+        for argument in arguments {
+            // An empty argument takes time too.
+            self.budget.charge(argument.value().bytes.len().max(1))?;
+            substitutions.push(match argument.kind {
+                values::BINARY_XML => Substitution::Xml(argument.data),
+                _ => Substitution::Value((self.convert)(&argument)?),
             });
         }
-        Some(substitutions)
+        self.content(&mut template, Some(&substitutions), depth + 1)
     }
 }
 
@@ -359,14 +390,18 @@ impl Element {
 
     /// Returns the element's JSON name and value. A named `Data` element uses its `Name` attribute.
     fn into_member(mut self) -> (String, Json) {
-        if matches!(self.name.as_str(), "Data" | "ComplexData")
-            && let [(_, name)] = self.attributes.as_slice()
-            && let [Item::Value(Json::String(name))] = name.as_slice()
-        {
+        if let Some(Json::String(name)) = self.data_name() {
             self.name = name.clone();
             self.attributes.clear();
         }
         (std::mem::take(&mut self.name), self.json())
+    }
+
+    /// Returns the only attribute of a `Data` element.
+    fn data_name(&self) -> Option<&Json> {
+        let [(_, items)] = self.attributes.as_slice() else { return None };
+        let [Item::Value(name)] = items.as_slice() else { return None };
+        matches!(self.name.as_str(), "Data" | "ComplexData").then_some(name)
     }
 }
 
@@ -389,7 +424,9 @@ mod tests {
             let chunk = [SUBSTITUTION, 0, 0, 0].repeat(repeats);
             let mut cursor = ChunkCursor { chunk: &chunk, pos: 0, end: chunk.len() };
             let values = [Substitution::Value(array)];
-            RecordDecoder::new(&chunk).content(&mut cursor, Some(&values), 0).is_some()
+            let budget = Budget::new();
+            let decoder = RecordDecoder { budget: &budget, convert: |_| None };
+            decoder.content(&mut cursor, Some(&values), 0).is_some()
         };
 
         for array in [Json::from(vec!["x".repeat(32_000)]), Json::from(vec![""; 4_000])] {

@@ -3,7 +3,7 @@
 //! A log is a header followed by independent 64 KiB chunks. A full log overwrites its oldest chunk,
 //! so the oldest record may be anywhere in the file.
 
-use crate::binxml::RecordDecoder;
+use crate::binxml::RecordWriter;
 use crate::codec::Seekable;
 use crate::diagnostics::Diagnostics;
 use flate2::Crc;
@@ -104,7 +104,7 @@ impl EventLog {
 
     fn convert_records(&mut self, chunk: &[u8]) {
         let free_space = u32_at(chunk, FREE_SPACE_AT) as usize;
-        let decoder = RecordDecoder::new(chunk);
+        let mut writer = RecordWriter::new(chunk);
         let mut at = CHUNK_HEADER_BYTES;
         let mut next_id = None;
 
@@ -123,7 +123,7 @@ impl EventLog {
             }
 
             let content = at + RECORD_HEADER_BYTES..at + size - RECORD_FOOTER_BYTES;
-            if decoder.write(content, &mut self.text).is_none() {
+            if writer.write(content, &mut self.text).is_none() {
                 self.diagnostics.damaged_record();
             }
             at += size;

@@ -3,6 +3,8 @@
 //! Windows event logs (EVTX) store each event as binary XML: a shared *template*, and the
 //! *substitutions* that fill its placeholders, each with a type code.
 
+use jiff::Timestamp;
+use jiff::tz::Offset;
 use serde_json::Value as Json;
 
 // The types of values.
@@ -31,44 +33,92 @@ pub(super) const BINARY_XML: u8 = 0x21;
 /// The flag that makes a type an array of that type.
 const ARRAY: u8 = 0x80;
 
-/// Converts a value of the type `kind`. One with an unknown type or size becomes hexadecimal.
-pub(super) fn to_json(kind: u8, bytes: &[u8]) -> Json {
-    if kind & ARRAY != 0
-        && let Some(array) = array_to_json(kind & !ARRAY, bytes)
-    {
-        return array;
-    }
+const UPPER_DIGITS: &[u8; 16] = b"0123456789ABCDEF";
+const LOWER_DIGITS: &[u8; 16] = b"0123456789abcdef";
 
-    match (kind, bytes.len()) {
-        (STRING, _) => utf16(bytes).trim_end_matches('\0').into(),
-        (ANSI_STRING, _) => bytes.iter().copied().map(char::from).collect::<String>().into(),
-        (INT8 | INT16 | INT32 | INT64, 1..=8) => signed(bytes).into(),
-        (UINT8 | UINT16 | UINT32 | UINT64 | SIZE_T, 1..=8) => unsigned(bytes).into(),
-        (REAL32, 4) => f32::from_bits(unsigned(bytes) as u32).into(),
-        (REAL64, 8) => f64::from_bits(unsigned(bytes)).into(),
-        (BOOL, 1..=8) => (unsigned(bytes) != 0).into(),
-        (GUID, 16) => guid(bytes).into(),
-        (FILE_TIME, 8) => file_time(unsigned(bytes)),
-        (SYSTEM_TIME, 16) => system_time(bytes).into(),
-        (SID, 8..) => sid(bytes).into(),
-        (HEX_INT32 | HEX_INT64, 1..=8) => format!("{:#x}", unsigned(bytes)).into(),
-        (_, 0) => Json::Null,
-        _ => hex(bytes).into(),
-    }
+/// The value of a substitution, as the log stores it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct RawValue<'a> {
+    pub kind: u8,
+    pub bytes: &'a [u8],
 }
 
-/// Converts an array, or returns `None` if the size of its items is unknown.
-fn array_to_json(item_kind: u8, bytes: &[u8]) -> Option<Json> {
-    let item_bytes = match item_kind {
-        STRING => return Some(utf16(bytes).trim_end_matches('\0').split('\0').collect()),
-        INT8 | UINT8 => 1,
-        INT16 | UINT16 => 2,
-        INT32 | UINT32 | REAL32 | BOOL | HEX_INT32 => 4,
-        INT64 | UINT64 | REAL64 | FILE_TIME | HEX_INT64 => 8,
-        GUID | SYSTEM_TIME => 16,
-        _ => return None,
-    };
-    Some(bytes.chunks_exact(item_bytes).map(|item| to_json(item_kind, item)).collect())
+impl RawValue<'_> {
+    pub fn is_array(self) -> bool {
+        self.kind == ARRAY | STRING || self.item_bytes().is_some()
+    }
+
+    /// Returns the size of an array's items, if it is known and fixed.
+    fn item_bytes(self) -> Option<usize> {
+        match self.kind.checked_sub(ARRAY)? {
+            INT8 | UINT8 => Some(1),
+            INT16 | UINT16 => Some(2),
+            INT32 | UINT32 | REAL32 | BOOL | HEX_INT32 => Some(4),
+            INT64 | UINT64 | REAL64 | FILE_TIME | HEX_INT64 => Some(8),
+            GUID | SYSTEM_TIME => Some(16),
+            _ => None,
+        }
+    }
+
+    /// Returns whether the value is absent or out of range, so that its JSON is `null`.
+    pub fn is_null(self) -> bool {
+        match (self.kind, self.bytes.len()) {
+            (STRING | ANSI_STRING, _) => false,
+            (REAL32, 4) | (REAL64, 8) => !real(self.bytes).is_finite(),
+            (FILE_TIME, 8) => file_time(self.bytes).is_none(),
+            (_, length) => length == 0 && !self.is_array(),
+        }
+    }
+
+    pub fn to_json(self) -> Option<Json> {
+        let mut text = Vec::new();
+        self.write(&mut text);
+        serde_json::from_slice(&text).ok()
+    }
+
+    /// Appends the value as JSON. One with an unknown type or size becomes hexadecimal.
+    pub fn write(self, out: &mut Vec<u8>) {
+        let Self { kind, bytes } = self;
+        match (kind, bytes.len()) {
+            (STRING, _) => write_utf16(bytes, out),
+            (ANSI_STRING, _) => {
+                write_json(bytes.iter().copied().map(char::from).collect::<String>(), out);
+            }
+            (INT8 | INT16 | INT32 | INT64, 1..=8) => write_json(signed(bytes), out),
+            (UINT8 | UINT16 | UINT32 | UINT64 | SIZE_T, 1..=8) => write_json(unsigned(bytes), out),
+            (REAL32, 4) | (REAL64, 8) => write_json(real(bytes), out),
+            (BOOL, 1..=8) => write_json(unsigned(bytes) != 0, out),
+            (GUID, 16) => write_quoted(out, |out| write_guid(bytes, out)),
+            (FILE_TIME, 8) => match file_time(bytes) {
+                Some(time) => write_quoted(out, |out| write_time(time, out)),
+                None => write_json(Json::Null, out),
+            },
+            (SYSTEM_TIME, 16) => write_json(system_time(bytes), out),
+            (SID, 8..) => write_quoted(out, |out| write_sid(bytes, out)),
+            (HEX_INT32 | HEX_INT64, 1..=8) => {
+                write_quoted(out, |out| write_hex_integer(unsigned(bytes), out));
+            }
+            _ if self.is_array() => self.write_array(out),
+            (_, 0) => write_json(Json::Null, out),
+            _ => write_quoted(out, |out| write_hex(bytes.iter(), out)),
+        }
+    }
+
+    fn write_array(self, out: &mut Vec<u8>) {
+        let Some(item_bytes) = self.item_bytes() else {
+            let strings: Json = utf16(self.bytes).trim_end_matches('\0').split('\0').collect();
+            return write_json(strings, out);
+        };
+
+        out.push(b'[');
+        for (index, bytes) in self.bytes.chunks_exact(item_bytes).enumerate() {
+            if index > 0 {
+                out.push(b',');
+            }
+            Self { kind: self.kind & !ARRAY, bytes }.write(out);
+        }
+        out.push(b']');
+    }
 }
 
 /// Reads a little-endian integer of up to eight bytes.
@@ -82,31 +132,28 @@ fn signed(bytes: &[u8]) -> i64 {
     (unsigned(bytes) << unused_bits) as i64 >> unused_bits
 }
 
+/// Reads a floating-point number of four or eight bytes.
+fn real(bytes: &[u8]) -> f64 {
+    let bits = unsigned(bytes);
+    if bytes.len() == 4 { f32::from_bits(bits as u32).into() } else { f64::from_bits(bits) }
+}
+
 pub(super) fn utf16(bytes: &[u8]) -> String {
     let (pairs, _) = bytes.as_chunks::<2>();
     let units = pairs.iter().map(|pair| u16::from_le_bytes(*pair));
-    let mut text = String::with_capacity(bytes.len() / 2);
-    text.extend(char::decode_utf16(units).map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER)));
-    text
+
+    // Most text is ASCII, which is checked and copied many units at a time.
+    let is_ascii = units.clone().fold(0, |bits, unit| bits | unit) < 0x80;
+    if is_ascii && let Ok(text) = String::from_utf8(pairs.iter().map(|[low, _]| *low).collect()) {
+        return text;
+    }
+    char::decode_utf16(units).map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER)).collect()
 }
 
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02X}")).collect()
-}
-
-/// Formats a GUID, whose first three groups are little-endian.
-fn guid(bytes: &[u8]) -> String {
-    let first = unsigned(&bytes[..4]);
-    let second = unsigned(&bytes[4..6]);
-    let third = unsigned(&bytes[6..8]);
-    format!("{first:08X}-{second:04X}-{third:04X}-{}-{}", hex(&bytes[8..10]), hex(&bytes[10..]))
-}
-
-/// Converts a `FILETIME`: 100 ns ticks since 1601.
-fn file_time(ticks: u64) -> Json {
+/// Reads a `FILETIME`: 100 ns ticks since 1601.
+fn file_time(bytes: &[u8]) -> Option<Timestamp> {
     const UNIX_EPOCH_MICROS: i64 = 11_644_473_600_000_000;
-    let time = jiff::Timestamp::from_microsecond((ticks / 10) as i64 - UNIX_EPOCH_MICROS);
-    time.map_or(Json::Null, |time| format!("{time:.6}").into())
+    Timestamp::from_microsecond((unsigned(bytes) / 10) as i64 - UNIX_EPOCH_MICROS).ok()
 }
 
 /// Formats a `SYSTEMTIME`: eight 16-bit numbers.
@@ -116,10 +163,138 @@ fn system_time(bytes: &[u8]) -> String {
     format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{millis:03}Z")
 }
 
-/// Formats a security identifier. Only its authority is big-endian.
-fn sid(bytes: &[u8]) -> String {
-    let revision = bytes[0];
+pub(super) fn write_json(value: impl Into<Json>, out: &mut Vec<u8>) {
+    let value: Json = value.into();
+    // Writing to memory cannot fail.
+    let _ = serde_json::to_writer(out, &value);
+}
+
+/// Writes a string whose content needs no escapes.
+fn write_quoted(out: &mut Vec<u8>, write_content: impl FnOnce(&mut Vec<u8>)) {
+    out.push(b'"');
+    write_content(out);
+    out.push(b'"');
+}
+
+/// Writes a string without its terminating zeros.
+fn write_utf16(bytes: &[u8], out: &mut Vec<u8>) {
+    let (mut pairs, _) = bytes.as_chunks::<2>();
+    while let [rest @ .., [0, 0]] = pairs {
+        pairs = rest;
+    }
+
+    // Unlike `all`, the fold has no early exit, so it is vectorized.
+    let is_plain = pairs.iter().fold(true, |is_plain, pair| {
+        let unit = u16::from_le_bytes(*pair);
+        let is_printable = (0x20..0x7f).contains(&unit);
+        is_plain & is_printable & (unit != u16::from(b'"')) & (unit != u16::from(b'\\'))
+    });
+    if is_plain {
+        write_quoted(out, |out| out.extend(pairs.iter().map(|[low, _]| *low)));
+    } else {
+        write_json(utf16(pairs.as_flattened()), out);
+    }
+}
+
+fn write_hex<'a>(bytes: impl Iterator<Item = &'a u8>, out: &mut Vec<u8>) {
+    for byte in bytes {
+        let digits = [byte >> 4, byte & 0xf].map(|digit| UPPER_DIGITS[usize::from(digit)]);
+        out.extend_from_slice(&digits);
+    }
+}
+
+/// Writes a number as in `0x3e7`.
+fn write_hex_integer(number: u64, out: &mut Vec<u8>) {
+    let digits = number.max(1).ilog2() / 4 + 1;
+    out.extend_from_slice(b"0x");
+    out.extend((0..digits).rev().map(|place| LOWER_DIGITS[(number >> (4 * place)) as usize & 0xf]));
+}
+
+/// Writes a GUID, whose first three groups are little-endian.
+fn write_guid(bytes: &[u8], out: &mut Vec<u8>) {
+    for group in [&bytes[..4], &bytes[4..6], &bytes[6..8]] {
+        write_hex(group.iter().rev(), out);
+        out.push(b'-');
+    }
+    write_hex(bytes[8..10].iter(), out);
+    out.push(b'-');
+    write_hex(bytes[10..].iter(), out);
+}
+
+/// Writes a time after the year 0, with microseconds.
+fn write_time(time: Timestamp, out: &mut Vec<u8>) {
+    let time = Offset::UTC.to_datetime(time);
+    let mut text = *b"0000-00-00T00:00:00.000000Z";
+    set_digits(&mut text[0..4], time.year().into());
+    set_digits(&mut text[5..7], time.month().into());
+    set_digits(&mut text[8..10], time.day().into());
+    set_digits(&mut text[11..13], time.hour().into());
+    set_digits(&mut text[14..16], time.minute().into());
+    set_digits(&mut text[17..19], time.second().into());
+    set_digits(&mut text[20..26], time.subsec_nanosecond() / 1_000);
+    out.extend_from_slice(&text);
+}
+
+fn set_digits(digits: &mut [u8], mut number: i32) {
+    for digit in digits.iter_mut().rev() {
+        *digit = b'0' + (number % 10) as u8;
+        number /= 10;
+    }
+}
+
+/// Writes a security identifier. Only its authority is big-endian.
+fn write_sid(bytes: &[u8], out: &mut Vec<u8>) {
+    let revision = u64::from(bytes[0]);
     let authority = bytes[2..8].iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
-    let parts = bytes[8..].chunks_exact(4).map(|part| format!("-{}", unsigned(part)));
-    format!("S-{revision}-{authority}{}", parts.collect::<String>())
+    let subauthorities = bytes[8..].chunks_exact(4).map(unsigned);
+
+    out.push(b'S');
+    for part in [revision, authority].into_iter().chain(subauthorities) {
+        out.push(b'-');
+        write_json(part, out);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::collection::vec;
+    use proptest::prelude::*;
+    use serde_json::json;
+
+    fn convert(kind: u8, bytes: &[u8]) -> Json {
+        RawValue { kind, bytes }.to_json().unwrap()
+    }
+
+    #[test]
+    fn values_have_the_notation_of_exports() {
+        let guid: Vec<u8> = (0xa0..0xb0).collect();
+        assert_eq!(convert(GUID, &guid), "A3A2A1A0-A5A4-A7A6-A8A9-AAABACADAEAF");
+        assert_eq!(convert(SID, &[1, 1, 0, 0, 0, 0, 0, 5, 18, 0, 0, 0]), "S-1-5-18");
+        assert_eq!(convert(STRING, b"a\0\\\0\0\x01\0\0"), "a\\\u{100}");
+        assert_eq!(convert(ARRAY | STRING, b"a\0\0\0b\0\0\0"), json!(["a", "b"]));
+        assert_eq!(convert(ARRAY | INT8, &[1, 0xff]), json!([1, -1]));
+        assert_eq!(convert(HEX_INT32, &[0; 4]), "0x0");
+    }
+
+    proptest! {
+        #[test]
+        fn predicates_agree_with_json(bytes in vec(prop_oneof![Just(0xff), any::<u8>()], 0..18)) {
+            for kind in 0..=u8::MAX {
+                let value = RawValue { kind, bytes: &bytes };
+                let json = convert(kind, &bytes);
+                prop_assert_eq!(value.is_null(), json.is_null());
+                prop_assert_eq!(value.is_array(), json.is_array());
+            }
+        }
+
+        #[test]
+        fn numbers_agree_with_standard_formatting(number in any::<u64>(), shift in 0..64_u32) {
+            let number = number >> shift;
+            let bytes = number.to_le_bytes();
+            let time = file_time(&bytes).map(|time| format!("{time:.6}"));
+            prop_assert_eq!(convert(FILE_TIME, &bytes), Json::from(time));
+            prop_assert_eq!(convert(HEX_INT64, &bytes), Json::from(format!("{number:#x}")));
+        }
+    }
 }
