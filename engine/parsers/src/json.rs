@@ -8,7 +8,7 @@ mod expected_name;
 mod reader;
 
 pub(crate) use expected_name::ExpectedName;
-pub(crate) use reader::{Reader, needs_escapes};
+pub(crate) use reader::{Member, Reader, needs_escapes};
 
 use crate::error::Error;
 use domain::Text;

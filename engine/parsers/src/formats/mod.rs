@@ -171,6 +171,13 @@ impl Format {
             Self::Syslog => syslog::read(record, ctx),
             Self::Auditd if !record.starts_with(b"{") => auditd::read(record, ctx),
             Self::Windows if windows::sniffs_xml(record) => windows::read_xml(record),
+            Self::Windows
+                if !ctx.has_added_json_parser()
+                    && let Some(parsed) =
+                        windows::read_nested(record, ctx.options.utc_offset_seconds) =>
+            {
+                parsed
+            }
             Self::SuricataEve | Self::Ocsf
                 if !ctx.has_added_json_parser()
                     && let Some(fields) = self.parse_flattened(record) =>

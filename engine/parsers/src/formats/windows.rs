@@ -13,6 +13,7 @@ mod entities;
 mod layouts;
 mod message;
 mod names;
+mod nested;
 mod positional;
 mod record;
 mod wazuh;
@@ -146,6 +147,11 @@ pub(crate) fn read_xml(record: &[u8]) -> Result<Parsed, Error> {
     build_event(xml::event(&xml::decode(record))?, Naming::Unknown, 0)
 }
 
+/// Parses a record of an EVTX file, faster than [`read`] does. Returns `None` for other records.
+pub(crate) fn read_nested(record: &[u8], utc_offset: i32) -> Option<Result<Parsed, Error>> {
+    Some(build_event(nested::flatten(record)?, Naming::Unknown, utc_offset))
+}
+
 /// Parses a JSON record. `utc_offset` applies to NXLog's `EventTime`, the only local time.
 pub(crate) fn read(mut fields: Fields, utc_offset: i32) -> Result<Parsed, Error> {
     let shape = shape(&fields).ok_or(Error::Foreign("a Windows event"))?;
@@ -191,27 +197,37 @@ fn flatten_native(mut fields: Fields, shape: Shape) -> Result<Fields, Error> {
 
     let mut flat = room_for(&fields);
     for (name, value) in fields {
-        match (name.as_str(), value) {
-            ("Event", Value::Map(parts)) => flatten_event(parts, &mut flat),
-            ("EventData", Value::Text(text)) => match embedded_data(&text) {
-                Ok(mut parts) => {
-                    // EvtxECmd escapes the values twice and decodes them once.
-                    if shape == Shape::EvtxECmd {
-                        entities::decode_all(&mut parts);
-                    }
-                    flatten_event(parts, &mut flat);
-                }
-                // The payload is all that EvtxECmd has, whereas Azure repeats it in columns.
-                Err(error) if shape == Shape::EvtxECmd => return Err(error),
-                Err(_) => flat.push((name, Value::Text(text))),
-            },
-            ("System" | "EventData" | "UserData", value @ (Value::Map(_) | Value::List(_))) => {
-                flatten_event(vec![(name, value)], &mut flat);
-            }
-            (_, value) => flatten_system_field(name, value, &mut flat),
-        }
+        flatten_native_field(name, value, shape, &mut flat)?;
     }
     Ok(flat)
+}
+
+fn flatten_native_field(
+    name: Text,
+    value: Value,
+    shape: Shape,
+    flat: &mut Fields,
+) -> Result<(), Error> {
+    match (name.as_str(), value) {
+        ("Event", Value::Map(parts)) => flatten_event(parts, flat),
+        ("EventData", Value::Text(text)) => match embedded_data(&text) {
+            Ok(mut parts) => {
+                // EvtxECmd escapes the values twice and decodes them once.
+                if shape == Shape::EvtxECmd {
+                    entities::decode_all(&mut parts);
+                }
+                flatten_event(parts, flat);
+            }
+            // The payload is all that EvtxECmd has, whereas Azure repeats it in columns.
+            Err(error) if shape == Shape::EvtxECmd => return Err(error),
+            Err(_) => flat.push((name, Value::Text(text))),
+        },
+        ("System" | "EventData" | "UserData", value @ (Value::Map(_) | Value::List(_))) => {
+            flatten_part(name, value, flat);
+        }
+        (_, value) => flatten_system_field(name, value, flat),
+    }
+    Ok(())
 }
 
 /// Copies the first field that names the provider to [`PROVIDER`], unless it has that name.
@@ -299,28 +315,30 @@ fn build_event(mut flat: Fields, naming: Naming, utc_offset: i32) -> Result<Pars
 /// Appends the fields in the parts of an `Event` element, such as `System`, to `flat`.
 fn flatten_event(parts: Fields, flat: &mut Fields) {
     for (part, value) in parts {
-        match (part.as_str(), value) {
-            ("System", Value::Map(members)) => {
-                for (name, value) in members {
-                    flatten_system_field(name, value, flat);
-                }
+        flatten_part(part, value, flat);
+    }
+}
+
+fn flatten_part(part: Text, value: Value, flat: &mut Fields) {
+    match (part.as_str(), value) {
+        ("System", Value::Map(members)) => {
+            for (name, value) in members {
+                flatten_system_field(name, value, flat);
             }
-            ("EventData", Value::Map(members)) => flatten_data(members, flat),
-            ("EventData", values @ Value::List(_)) => {
-                flatten_data(vec![("Data".into(), values)], flat)
-            }
-            // The fields are inside one object named after the event.
-            ("UserData", Value::Map(members)) => {
-                for (name, value) in members {
-                    match value {
-                        Value::Map(inner) => flatten_data(inner, flat),
-                        value => flat.push((name, value)),
-                    }
-                }
-            }
-            (_, Value::Null) | ("#attributes", _) => {}
-            (_, value) => flat.push((part, value)),
         }
+        ("EventData", Value::Map(members)) => flatten_data(members, flat),
+        ("EventData", values @ Value::List(_)) => flatten_data_field("Data".into(), values, flat),
+        // The fields are inside one object named after the event.
+        ("UserData", Value::Map(members)) => {
+            for (name, value) in members {
+                match value {
+                    Value::Map(inner) => flatten_data(inner, flat),
+                    value => flat.push((name, value)),
+                }
+            }
+        }
+        (_, Value::Null) | ("#attributes", _) => {}
+        (_, value) => flat.push((part, value)),
     }
 }
 
@@ -329,6 +347,7 @@ const ATTRIBUTES: [&str; 2] = ["#attributes", "@attributes"];
 
 /// Flattens a `System` element: its text goes under its own name, and its attributes under
 /// `Element_Attribute`. The creation time becomes plain `SystemTime`.
+#[inline]
 fn flatten_system_field(name: Text, value: Value, flat: &mut Fields) {
     let Value::Map(members) = value else {
         if is_provider(&name) && !json::has(flat, PROVIDER) {
@@ -340,18 +359,27 @@ fn flatten_system_field(name: Text, value: Value, flat: &mut Fields) {
         return;
     };
 
-    // `evtx_dump --separate-json-attributes` stores attributes in a sibling member.
-    let name = name.strip_suffix("_attributes").unwrap_or(&name);
     for (inner, value) in members {
-        match (inner.as_str(), value) {
-            (key, Value::Map(attributes)) if ATTRIBUTES.contains(&key) => {
-                for (attribute, value) in attributes {
-                    flat.push((attribute_name(name, &attribute), value));
-                }
+        flatten_element_member(element_name(&name), &inner, value, flat);
+    }
+}
+
+/// Returns the element that a member of `System` describes.
+fn element_name(member: &str) -> &str {
+    // `evtx_dump --separate-json-attributes` stores attributes in a sibling member.
+    member.strip_suffix("_attributes").unwrap_or(member)
+}
+
+/// Flattens the member `inner` of the `System` element `name`.
+fn flatten_element_member(name: &str, inner: &str, value: Value, flat: &mut Fields) {
+    match (inner, value) {
+        (key, Value::Map(attributes)) if ATTRIBUTES.contains(&key) => {
+            for (attribute, value) in attributes {
+                flat.push((attribute_name(name, &attribute), value));
             }
-            ("#text" | "Value", value) => flat.push((name.into(), value)),
-            (_, value) => flat.push((attribute_name(name, &inner), value)),
         }
+        ("#text" | "Value", value) => flat.push((name.into(), value)),
+        (_, value) => flat.push((attribute_name(name, inner), value)),
     }
 }
 
@@ -363,6 +391,15 @@ fn is_provider(name: &str) -> bool {
 fn attribute_name(element: &str, attribute: &str) -> Text {
     match (element, attribute.trim_start_matches('@')) {
         ("TimeCreated", "SystemTime") => Text::const_new("SystemTime"),
+        // Most events have these, and joining their names would allocate.
+        ("Provider", "Name") => Text::const_new(PROVIDER),
+        ("Provider", "Guid") => Text::const_new("Provider_Guid"),
+        ("Provider", "EventSourceName") => Text::const_new("Provider_EventSourceName"),
+        ("EventID", "Qualifiers") => Text::const_new("EventID_Qualifiers"),
+        ("Correlation", "ActivityID") => Text::const_new("Correlation_ActivityID"),
+        ("Execution", "ProcessID") => Text::const_new("Execution_ProcessID"),
+        ("Execution", "ThreadID") => Text::const_new("Execution_ThreadID"),
+        ("Security", "UserID") => Text::const_new("Security_UserID"),
         (element, attribute) => [element, "_", attribute].concat().into(),
     }
 }
@@ -370,30 +407,34 @@ fn attribute_name(element: &str, attribute: &str) -> Text {
 /// Flattens event data, unpacking the named values in `Data`.
 fn flatten_data(members: Fields, flat: &mut Fields) {
     for (name, value) in members {
-        match (name.as_str(), value) {
-            (key, _) if ATTRIBUTES.contains(&key) => {}
-            ("Data", Value::List(items)) => {
-                let mut unnamed = Vec::new();
-                for item in items {
-                    match named_data(item) {
-                        Ok(field) => flat.push(field),
-                        Err(value) => unnamed.push(value),
-                    }
-                }
-                if !unnamed.is_empty() {
-                    flat.push((name, Value::List(unnamed)));
-                }
-            }
-            ("Data", Value::Map(inner)) if is_data_element(&inner) => {
-                match named_data(Value::Map(inner)) {
+        flatten_data_field(name, value, flat);
+    }
+}
+
+fn flatten_data_field(name: Text, value: Value, flat: &mut Fields) {
+    match (name.as_str(), value) {
+        (key, _) if ATTRIBUTES.contains(&key) => {}
+        ("Data", Value::List(items)) => {
+            let mut unnamed = Vec::new();
+            for item in items {
+                match named_data(item) {
                     Ok(field) => flat.push(field),
-                    Err(value) => flat.push((name, value)),
+                    Err(value) => unnamed.push(value),
                 }
             }
-            ("Data", Value::Map(inner)) => flatten_data(inner, flat),
-            (_, Value::Null) => {}
-            (_, value) => flat.push((name, value)),
+            if !unnamed.is_empty() {
+                flat.push((name, Value::List(unnamed)));
+            }
         }
+        ("Data", Value::Map(inner)) if is_data_element(&inner) => {
+            match named_data(Value::Map(inner)) {
+                Ok(field) => flat.push(field),
+                Err(value) => flat.push((name, value)),
+            }
+        }
+        ("Data", Value::Map(inner)) => flatten_data(inner, flat),
+        (_, Value::Null) => {}
+        (_, value) => flat.push((name, value)),
     }
 }
 

@@ -3,6 +3,10 @@
 //! Unlike serde, it knows where in the record a string is, so it can leave a long one there and
 //! unescape it only on demand. It does not explain invalid input, but returns `None`.
 
+mod walk;
+
+pub(crate) use walk::Member;
+
 use super::{ExpectedName, Fields, escapes};
 use crate::error::Error;
 use crate::limits::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS, MAX_JSON_NAME_BYTES};
@@ -56,9 +60,7 @@ impl<'a> Reader<'a> {
     /// Reads the whole text as an object. The error is the exceeded limit, or `None` if the text is
     /// invalid.
     pub(super) fn record(mut self, nesting: Nesting) -> Result<Fields, Option<Error>> {
-        // There is one more member than commas, and a format may add another field.
-        let estimate = memchr::memchr_iter(b',', self.rest()).count() + 2;
-        self.stack.reserve_exact(estimate.min(MAX_RESERVED_FIELDS));
+        self.stack.reserve_exact(self.estimated_fields());
 
         // The top-level object is at depth 0, and has no enclosing names.
         match self.push_members(0, 0, nesting) {

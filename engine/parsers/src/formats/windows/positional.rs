@@ -26,6 +26,12 @@ pub(super) fn name_values(flat: &mut Fields, is_unnamed: bool) -> Result<(), Err
     if flat.iter().any(|(name, _)| is_named_data(name)) {
         return Ok(());
     }
+    let may_hold_data =
+        |(name, value): &(Text, Value)| matches!(value, Value::List(_)) || name == "Message";
+    if !is_unnamed && !flat.iter().any(may_hold_data) {
+        return Ok(());
+    }
+
     let Some(event_id) = event_id(flat) else { return Ok(()) };
     let provider = Provider::from_fields(flat, event_id);
 
