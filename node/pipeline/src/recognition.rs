@@ -4,6 +4,7 @@ use detection::rules::RuleSet;
 use domain::event::Origin;
 use domain::{Body, Event, EventBatch, EventClass, Text, Timestamp};
 use formatting::truncate;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// Programs that one input distinguishes: a server has some dozens that write to its log.
@@ -50,14 +51,14 @@ pub fn is_routine(name: &str) -> bool {
     ROUTINE_PROGRAMS.iter().any(|prefix| name.starts_with(prefix))
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Program {
     product: Text,
     service: Text,
 }
 
-/// Counts of the events without a class, by product and service.
-#[derive(Clone, Debug, Default)]
+/// Counts of the events without a class, by product and service. Nodes send them in responses.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct UntypedCounts {
     counts: BTreeMap<Program, u64>,
 }

@@ -10,6 +10,7 @@
 
 mod buffer;
 mod multi_source;
+mod streaming;
 
 pub(crate) use buffer::decoder;
 pub use buffer::{LogBuffer, SendProgress};
@@ -70,12 +71,17 @@ pub struct RoundOutcome {
     pub advanced: Vec<usize>,
     pub refused: Vec<RefusedLog>,
     pub retry_reason: Option<String>,
+    /// Whether a log has moved on without an acknowledgement being due.
+    is_under_way: bool,
 }
 
 impl RoundOutcome {
     /// Returns whether no log had anything to send.
     pub const fn is_empty(&self) -> bool {
-        self.advanced.is_empty() && self.refused.is_empty() && self.retry_reason.is_none()
+        !self.is_under_way
+            && self.advanced.is_empty()
+            && self.refused.is_empty()
+            && self.retry_reason.is_none()
     }
 }
 
@@ -182,6 +188,14 @@ impl<'a> IngestClient<'a> {
             return Ok(RoundOutcome::default());
         }
 
+        if self.choose_stream(logs).is_none() && logs.iter().any(|log| log.is_undecoded()) {
+            for log in logs {
+                log.stop_streaming();
+            }
+            // The caller must fill these logs before they can be merged.
+            return Ok(RoundOutcome { is_under_way: true, ..RoundOutcome::default() });
+        }
+
         let mut deadline = self.deadline.take().unwrap_or_else(|| Box::pin(sleep(self.timeout)));
         let results = tokio::select! {
             biased;
@@ -226,6 +240,11 @@ impl<'a> IngestClient<'a> {
                     }
                     retry_reason.unwrap_or_else(|| "the node accepted no records".into())
                 }
+                AppendResult::Streamed { has_advanced } => {
+                    outcome.is_under_way = true;
+                    outcome.advanced.extend(has_advanced.then_some(index));
+                    continue;
+                }
                 AppendResult::Refused(reason) => {
                     outcome.refused.push(RefusedLog { index, reason });
                     continue;
@@ -259,6 +278,11 @@ impl<'a> IngestClient<'a> {
             let repeating = logs.iter().filter(|log| log.is_repeating());
             site.sorted_until =
                 repeating.map(|log| (log.source.as_str().into(), log.sorted_until)).collect();
+        }
+        if let Some(index) = self.choose_stream(logs) {
+            return Ok(vec![(index, self.stream(logs[index], now).await?)]);
+        }
+        if let Some(site) = &self.site {
             // In a replay of finished files, no log may get ahead of another's unread records.
             let lengths = multi_source::earliest(logs, site.is_replay);
             return self.submit_in_order(logs, lengths, now).await;
@@ -426,6 +450,10 @@ fn results_by_log(
 #[derive(Clone)]
 enum AppendResult {
     Appended(Box<AppendOutcome>),
+    /// The response to a stream's request, which the log has already applied.
+    Streamed {
+        has_advanced: bool,
+    },
     /// A permanent failure.
     Refused(String),
     /// The node is waiting for the site. Another node would do the same.

@@ -74,6 +74,8 @@ impl DataPath {
             DataRequest::Append { .. }
                 | DataRequest::MultiAppend { .. }
                 | DataRequest::SortedAppend { .. }
+                | DataRequest::OpenStream(_)
+                | DataRequest::ContinueStream(_)
         );
         if let DataRequest::MarkAnalyzed { durability, range } = &request {
             return running.ingest.mark(site, *durability, range).await;
@@ -102,6 +104,10 @@ impl DataPath {
             DataRequest::SortedAppend { durability, pieces } => {
                 running.ingest.append_many(&sender, site, durability, pieces, payload).await
             }
+            DataRequest::OpenStream(start) => running.ingest.open_stream(sender, site, start).await,
+            DataRequest::ContinueStream(chunk) => {
+                running.ingest.continue_stream(&sender, chunk, payload).await
+            }
             _ => DataResponse::Refused("the request appends no records".into()),
         }
     }
@@ -118,6 +124,8 @@ impl RunningState {
             | DataRequest::Append { .. }
             | DataRequest::MultiAppend { .. }
             | DataRequest::SortedAppend { .. }
+            | DataRequest::OpenStream(_)
+            | DataRequest::ContinueStream(_)
             | DataRequest::MarkAnalyzed { .. } => {
                 DataResponse::Refused("a request has only one site".into())
             }
@@ -145,9 +153,7 @@ impl RunningState {
             DataRequest::CompareFilings(digests) => self.filings.compare(&digests),
             DataRequest::StoreFilings(filings) => self.filings.merge(filings).await,
             DataRequest::Filings { after } => self.filings.page(after),
-            DataRequest::Ledger { source } => {
-                self.read(move |view| ledger::summarize(&view, &source), DataResponse::Ledger).await
-            }
+            DataRequest::Ledger { source } => self.ledger_summary(source).await,
             DataRequest::Part { source, durability } => {
                 let sources = vec![(source, payload.len() as u32)];
                 self.analyze_shares(None, durability, sources, payload).await
@@ -189,6 +195,8 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         DataRequest::Append { .. }
         | DataRequest::MultiAppend { .. }
         | DataRequest::SortedAppend { .. }
+        | DataRequest::OpenStream(_)
+        | DataRequest::ContinueStream(_)
         | DataRequest::MarkAnalyzed { .. } => {
             caller.authorize(Permission::Write(Resource::Events)).map_err(|error| error.to_string())
         }
@@ -240,6 +248,10 @@ fn source_name(caller: &Caller) -> String {
 }
 
 impl RunningState {
+    async fn ledger_summary(&self, source: Text) -> DataResponse {
+        self.read(move |view| ledger::summarize(&view, &source), DataResponse::Ledger).await
+    }
+
     async fn hit_lists(&self, finding: FindingId, source: u64, from: u64) -> DataResponse {
         let page = move |view: store::StoreView| {
             view.hit_lists(finding, source, from, MAX_HIT_LISTS_PER_PAGE)

@@ -1,7 +1,8 @@
 //! Ingests the bytes of a source: decodes them, forwards the events to the owner of their site, and
 //! acknowledges once all have verdicts.
 //!
-//! Ingest is stateless: responses carry the source position, so a sender can continue at any node.
+//! Responses carry the source position, so a sender can continue at any node. Only `streams` keeps
+//! state between requests, and losing it costs nothing but time.
 //!
 //! An *append* is a request with the next bytes of a source. Its *durability* says on how many
 //! nodes the verdicts must be stored before the acknowledgement. A *portion* is the events of one
@@ -14,6 +15,7 @@
 mod by_entity;
 mod by_site;
 mod multi_source;
+mod streams;
 
 use super::lane::call_encoded;
 use super::limits::{
@@ -60,6 +62,7 @@ pub struct Ingest {
     /// The time at which events first found each site of this region in another one.
     pub failed_over_at: Mutex<BTreeMap<u32, Duration>>,
     pub quota: Mutex<IngestQuota>,
+    pub streams: streams::Streams,
 }
 
 /// A source's event count, by the node that analyzed the events.
@@ -95,16 +98,12 @@ impl Decoded {
     /// Decodes `bytes` from the position `at`. `last` says that they end the source.
     async fn decode(
         source: &str,
-        mut options: DecoderOptions,
+        options: DecoderOptions,
         at: Option<&Checkpoint>,
         bytes: &[u8],
         last: bool,
     ) -> Self {
-        options.max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
-        options.batch_events = options.batch_events.min(domain::limits::MAX_BATCH_EVENTS);
-        let mut decoder = decoder(&options, at);
-        decoder.list_rejections();
-        decoder.note_records();
+        let mut decoder = noting_decoder(options, at);
         parallel_decoding::push(&mut decoder, bytes).await;
         if last {
             decoder.finish();
@@ -168,25 +167,49 @@ impl Decoded {
     /// Counts the records of the batches. Rejections after the last batch are left out, because the
     /// sender sends those records again.
     fn tally(&self, rules: &RuleSet) -> Tally {
-        let mut tally = Tally::default();
         let behind = self.decoder.rejections_after_checkpoint();
-        for parsers::Rejection { error, .. } in
-            &self.rejections[..self.rejections.len() - behind as usize]
-        {
-            tally.reject(error.into(), 1, || error.to_string());
-        }
-
-        let mut kinds = UntypedCounts::default();
-        let mut events = 0;
-        for PositionedBatch { batch, .. } in &self.batches {
-            kinds.observe(batch);
-            tally.arrivals.observe(batch);
-            tally.relays.observe(batch);
-            events += batch.events.len() as u64;
-        }
-        tally.set_events(events, &kinds, rules);
-        tally
+        let rejections = &self.rejections[..self.rejections.len() - behind as usize];
+        tally(&self.batches, rejections, &untyped_counts(&self.batches), rules)
     }
+}
+
+/// Returns a decoder that respects a node's limits, and takes notes for accounting and the archive.
+fn noting_decoder(mut options: DecoderOptions, at: Option<&Checkpoint>) -> Decoder {
+    options.max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
+    options.batch_events = options.batch_events.min(domain::limits::MAX_BATCH_EVENTS);
+    let mut decoder = decoder(&options, at);
+    decoder.list_rejections();
+    decoder.note_records();
+    decoder
+}
+
+fn untyped_counts(batches: &[PositionedBatch]) -> UntypedCounts {
+    let mut kinds = UntypedCounts::default();
+    for PositionedBatch { batch, .. } in batches {
+        kinds.observe(batch);
+    }
+    kinds
+}
+
+fn tally(
+    batches: &[PositionedBatch],
+    rejections: &[parsers::Rejection],
+    kinds: &UntypedCounts,
+    rules: &RuleSet,
+) -> Tally {
+    let mut tally = Tally::default();
+    for parsers::Rejection { error, .. } in rejections {
+        tally.reject(error.into(), 1, || error.to_string());
+    }
+
+    let mut events = 0;
+    for PositionedBatch { batch, .. } in batches {
+        tally.arrivals.observe(batch);
+        tally.relays.observe(batch);
+        events += batch.events.len() as u64;
+    }
+    tally.set_events(events, kinds, rules);
+    tally
 }
 
 /// Validates the source names of one request: length, count and uniqueness.

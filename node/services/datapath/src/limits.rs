@@ -30,6 +30,18 @@ pub const MAX_APPEND_WEIGHT: usize = 4 * MAX_APPEND_BYTES;
 /// Events per message to an owner. Each takes its record's size plus up to a few hundred bytes.
 pub const MAX_PART_EVENTS: usize = 4_096;
 
+/// Open streams per node. One keeps the shards busy, and further senders use appends.
+pub const MAX_STREAMS: usize = 4;
+
+/// Raw bytes after which a stream starts a new part. Each part costs a commit.
+pub const STREAM_PART_BYTES: u64 = 2 << 20;
+
+/// Unacknowledged parts per stream: one each for the archive, the shards and the commit.
+pub const MAX_STREAM_PARTS: usize = 3;
+
+/// The time for which a stream waits for its next request. A sender only reads a chunk meanwhile.
+pub const STREAM_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
+
 /// Sources per request, equal to the number of logs that are merged by time.
 pub const MAX_SOURCES_PER_REQUEST: usize = 64;
 

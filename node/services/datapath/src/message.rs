@@ -21,6 +21,7 @@ use domain::{
 use forecast::Outlook;
 use pipeline::explanation::ExplainedVerdict;
 use pipeline::reader::QuarantineSample;
+use pipeline::recognition::UntypedCounts;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use store::{EntityState, HitList, LedgerEntry};
@@ -240,6 +241,10 @@ pub enum DataRequest {
         id: FindingId,
         verify: bool,
     },
+    /// Starts sending a log undecoded, with `local` durability. Nodes of 0.2.0 reject it.
+    OpenStream(StreamStart),
+    /// Adds the payload to an open stream.
+    ContinueStream(StreamChunk),
 }
 
 impl DataRequest {
@@ -247,6 +252,7 @@ impl DataRequest {
     pub fn options_mut(&mut self) -> Vec<&mut parsers::DecoderOptions> {
         match self {
             Self::Append { options, .. } => vec![options],
+            Self::OpenStream(start) => vec![&mut start.options],
             Self::MultiAppend { pieces, .. } => {
                 pieces.iter_mut().map(|section| &mut section.options).collect()
             }
@@ -327,6 +333,57 @@ pub struct SourceSection {
     pub length: u32,
 }
 
+/// The log and the position at which a stream starts.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct StreamStart {
+    pub source: Text,
+    pub options: parsers::DecoderOptions,
+    pub at: Option<Box<parsers::Checkpoint>>,
+}
+
+/// The place of a payload in a stream. An empty payload only asks for the stream's progress.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct StreamChunk {
+    pub stream: u64,
+    pub source: Text,
+    pub offset: u64,
+    /// Set if no bytes follow.
+    pub end: Option<LogEnd>,
+}
+
+/// The treatment of an unterminated last line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LogEnd {
+    /// The line is a record.
+    Whole,
+    /// The line may be incomplete, and is left for a later run.
+    Growing,
+}
+
+/// The response to a [`StreamChunk`].
+#[derive(Debug, Serialize, Deserialize)]
+pub struct StreamProgress {
+    /// The parts that have become durable since the previous response, in order.
+    pub acknowledged: Vec<PartReceipt>,
+    /// Whether the next chunk may have a payload.
+    pub wants_more: bool,
+    /// Whether the stream is over. Any unacknowledged bytes must then be sent in appends.
+    pub is_closed: bool,
+}
+
+impl StreamProgress {
+    pub(crate) const fn is_stalled(&self) -> bool {
+        self.acknowledged.is_empty() && !self.wants_more && !self.is_closed
+    }
+}
+
+/// The acknowledgement of consecutive records of a stream.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct PartReceipt {
+    pub outcome: AppendOutcome,
+    pub kinds: UntypedCounts,
+}
+
 /// The events of one source that one node owns, in source order.
 pub type Share = (Text, Vec<OwnerBatch>);
 
@@ -399,6 +456,9 @@ pub enum DataResponse {
     Verdicts(VerdictCopies),
     /// Each list has its sequence number.
     HitLists(Vec<(u64, HitList)>),
+    /// The ID of the new stream.
+    StreamOpened(u64),
+    Streamed(StreamProgress),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -25,6 +25,7 @@ use domain::SiteId;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use store::LedgerEntry;
+use tokio::sync::oneshot;
 use tracing::{Instrument as _, info_span};
 
 /// The steps between the arrival of events at their owner and the engine.
@@ -44,12 +45,33 @@ impl SiteOwner {
         durability: Durability,
         shares: Vec<Share>,
     ) -> DataResponse {
+        self.submit_traced(target, durability, shares, None).await
+    }
+
+    /// Like [`Self::analyze`] with `local` durability. It signals `next` as soon as the sources'
+    /// later events can be submitted without reaching the ledger before these.
+    pub async fn analyze_in_turn(
+        &self,
+        target: SiteTarget,
+        shares: Vec<Share>,
+        next: oneshot::Sender<()>,
+    ) -> DataResponse {
+        self.submit_traced(Some(target), Durability::Local, shares, Some(next)).await
+    }
+
+    async fn submit_traced(
+        &self,
+        target: Option<SiteTarget>,
+        durability: Durability,
+        shares: Vec<Share>,
+        next: Option<oneshot::Sender<()>>,
+    ) -> DataResponse {
         let batches = shares.iter().flat_map(|(_, batches)| batches);
         let events = || batches.map(|batch| batch.events.len() as i64).sum::<i64>();
         let span =
             trace::child_span(|| info_span!(target: trace::TARGET, "analyze", events = events()));
 
-        let response = self.submit(target, durability, shares).instrument(span.clone()).await;
+        let response = self.submit(target, durability, shares, next).instrument(span.clone()).await;
         if let DataResponse::Retry(reason) | DataResponse::Refused(reason) = &response {
             trace::record_error(&span, reason);
         }
@@ -61,8 +83,11 @@ impl SiteOwner {
         target: Option<SiteTarget>,
         durability: Durability,
         mut shares: Vec<Share>,
+        next: Option<oneshot::Sender<()>>,
     ) -> DataResponse {
-        let Some(target) = target else { return self.run_engine(None, durability, shares).await };
+        let Some(target) = target else {
+            return self.run_engine(None, durability, shares, next).await;
+        };
         let Some(mut work) = self.assignment(target, &shares) else {
             return DataResponse::NotOwner;
         };
@@ -72,7 +97,9 @@ impl SiteOwner {
 
         // A site records every range, even one whose events its former divisions have all analyzed.
         let mut finished = finished_by_former_divisions(&work, &shares);
-        let mut response = self.run_engine(Some(work), durability, shares).await;
+        // Those ranges bypass the engine, so later events could overtake them.
+        let next = next.filter(|_| finished.is_empty());
+        let mut response = self.run_engine(Some(work), durability, shares, next).await;
         while let (DataResponse::Analyzed, Some(range)) = (&response, finished.pop()) {
             response = self.record_range(target, durability, range).await;
         }
@@ -124,9 +151,15 @@ impl SiteOwner {
         work: Option<Assignment>,
         durability: Durability,
         shares: Vec<Share>,
+        next: Option<oneshot::Sender<()>>,
     ) -> DataResponse {
         match self.engine.submit(work, durability, shares).await {
-            Admission::Accepted(jobs) => wait_for(jobs).await,
+            Admission::Accepted(jobs) => {
+                if let Some(next) = next {
+                    let _is_last = next.send(());
+                }
+                wait_for(jobs).await
+            }
             Admission::NotOwner => DataResponse::NotOwner,
             Admission::Refused(reason) => DataResponse::Refused(reason),
         }

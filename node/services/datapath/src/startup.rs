@@ -203,6 +203,7 @@ fn ingest(
         in_flight: Mutex::default(),
         failed_over_at: Mutex::default(),
         quota: Mutex::default(),
+        streams: Default::default(),
         archive: None,
     }
 }

@@ -1,14 +1,17 @@
 //! Buffers the records of a log that are read but not yet acknowledged.
 //!
 //! The sender decodes the log as a node would, to find record times and boundaries. Each request
-//! then holds whole records up to a given time, all with the same [`TimeSettings`].
+//! then holds whole records up to a given time, all with the same [`TimeSettings`]. A log that
+//! needs no merging can stay `undecoded` instead.
 //!
 //! The buffer starts at the acknowledged position, `sent`. To *quarantine* a record is to count it
 //! as unreadable and keep an excerpt. A log that is out of order is first sent as a *sorted stream*
 //! of decoded events, and then *repeated* as it is, only to be counted and archived.
 
+mod undecoded;
+
 use crate::limits::{CHUNK_BYTES, MAX_APPEND_BYTES, MAX_QUARANTINE_SAMPLES, MAX_RECORD_BYTES};
-use crate::message::{self, AppendOutcome, quarantine_samples};
+use crate::message::{self, AppendOutcome, LogEnd, quarantine_samples};
 use crate::sorted;
 use domain::{EventBatch, IntakeCounts, SourceId, Timestamp};
 use host::clock::set_reference_date;
@@ -17,6 +20,7 @@ use parsers::{Checkpoint, Decoder, DecoderOptions, TimeSettings};
 use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
 use std::collections::{BTreeMap, VecDeque};
+use undecoded::{Backlog, StreamState};
 
 /// The acknowledged state of a log.
 #[derive(Clone, Debug, Default)]
@@ -36,6 +40,18 @@ pub struct SendProgress {
 impl SendProgress {
     pub fn offset(&self) -> u64 {
         self.at.as_ref().map_or(0, |at| at.offset)
+    }
+
+    /// Applies an acknowledgement, and returns the number of bytes by which the position moved.
+    fn advance(&mut self, appended: AppendOutcome) -> usize {
+        let before = self.offset();
+        self.counts = appended.counts;
+        self.at = appended.at;
+        for (node, events) in appended.analyzed_by {
+            *self.analyzed_by.entry(node).or_default() += events;
+        }
+        self.add_quarantined(appended.quarantined);
+        self.offset().saturating_sub(before) as usize
     }
 
     fn add_quarantined(&mut self, part: Vec<QuarantineSample>) {
@@ -78,6 +94,9 @@ pub struct LogBuffer {
     pub(super) ended: bool,
     /// The number of batches so far, if this is a [sorted](crate::sorted) stream and not a log.
     sorted_batches: Option<u64>,
+    /// Present while decoding is left to the node. All bytes are then in `backlog`.
+    stream: Option<StreamState>,
+    backlog: Backlog,
 }
 
 impl LogBuffer {
@@ -98,6 +117,8 @@ impl LogBuffer {
             skipping: false,
             ended: false,
             sorted_batches: None,
+            stream: None,
+            backlog: Backlog::default(),
         }
     }
 
@@ -138,12 +159,15 @@ impl LogBuffer {
     }
 
     pub fn wants_more(&self) -> bool {
+        if let Some(stream) = &self.stream {
+            return stream.wants_more(&self.backlog);
+        }
         !self.ended && (self.ends.is_empty() || self.buffer.len() < CHUNK_BYTES)
     }
 
-    /// Returns whether there are complete records to send.
+    /// Returns whether there is anything to send.
     pub fn is_ready(&self) -> bool {
-        !self.ends.is_empty()
+        self.is_undecoded() || !self.ends.is_empty()
     }
 
     /// Returns whether the log has ended and all complete records are acknowledged.
@@ -192,6 +216,10 @@ impl LogBuffer {
 
     /// Appends bytes. Call it with one chunk each time the buffer [wants more](Self::wants_more).
     pub fn push(&mut self, bytes: &[u8]) {
+        if self.is_undecoded() {
+            return self.backlog.bytes.extend(bytes);
+        }
+
         let mut rest = bytes;
         while !rest.is_empty() {
             if self.skipping {
@@ -221,6 +249,9 @@ impl LogBuffer {
 
     /// Ends the log. An unterminated last line counts as a record.
     pub fn end(&mut self) {
+        if self.is_undecoded() {
+            return self.end_undecoded(LogEnd::Whole);
+        }
         self.lookahead.finish();
         // The end of the input also ends a record that is being skipped.
         self.skip_oversized(&[]);
@@ -229,6 +260,9 @@ impl LogBuffer {
 
     /// Ends the log, and leaves an unterminated last line unsent.
     pub fn end_after_complete_records(&mut self) {
+        if self.is_undecoded() {
+            return self.end_undecoded(LogEnd::Growing);
+        }
         self.decode_ahead(true);
         self.ended = true;
     }
@@ -283,6 +317,10 @@ impl LogBuffer {
         while !self.skipping
             && let Some(batch) = self.lookahead.next_batch(flush)
         {
+            // After a stream, the decoder starts before the acknowledged position.
+            if batch.end_offset <= self.sent.offset() {
+                continue;
+            }
             self.kinds.observe(&batch);
             self.ends.push_back(BatchEnd {
                 offset: batch.end_offset,
@@ -318,20 +356,13 @@ impl LogBuffer {
 
     /// Applies a response and returns whether the position advanced.
     pub fn acknowledge(&mut self, appended: AppendOutcome) -> bool {
-        let before = self.sent.offset();
-        self.sent.counts = appended.counts;
-        self.sent.at = appended.at;
-        for (node, events) in appended.analyzed_by {
-            *self.sent.analyzed_by.entry(node).or_default() += events;
-        }
-        self.sent.add_quarantined(appended.quarantined);
-
+        let advanced = self.sent.advance(appended).min(self.buffer.len());
         let offset = self.sent.offset();
-        let advanced = (offset.saturating_sub(before) as usize).min(self.buffer.len());
         if advanced > 0 {
             self.sent.tail = Fingerprint::from_tail(&self.buffer[..advanced]);
             self.buffer.drain(..advanced);
             while self.ends.pop_front_if(|end| end.offset <= offset).is_some() {}
+            self.decode_backlog();
         }
         advanced > 0
     }

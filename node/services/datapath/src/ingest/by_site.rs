@@ -13,7 +13,8 @@ use crate::layout::Layout;
 use crate::ledger::WHOLE_SOURCE;
 use crate::limits::{APPEND_TIMEOUT, FAILBACK_WAIT, RETRY_DELAY};
 use crate::message::{
-    AnalyzedRange, DataRequest, Durability, OVER_QUOTA, SiteChoice, SiteTarget, encode,
+    AnalyzedRange, DataRequest, DataResponse, Durability, OVER_QUOTA, SiteChoice, SiteTarget,
+    encode,
 };
 use crate::priority::Priority;
 use crate::split::{Portion, group_by_part, split_by};
@@ -157,6 +158,34 @@ impl Ingest {
         let mut owners = routes.iter().filter_map(|route| route.owner.as_ref());
         owners
             .any(|owner| peers.iter().any(|peer| peer.node == owner.node && peer.region != region))
+    }
+
+    /// Returns the target of a site if it is undivided and this node owns it.
+    pub(super) fn local_target(&self, choice: &SiteChoice) -> Result<Option<SiteTarget>, String> {
+        let routes = self.routes(&choice.site)?;
+        let [route] = &routes[..] else { return Ok(None) };
+        let is_local = self.current_owner(route)?.node == self.view.node_id();
+        Ok(is_local.then(|| SiteTarget {
+            is_replay: choice.is_replay,
+            priority: choice.priority,
+            ..self.target(route, &Layout::new(&routes), SITE_INDEX)
+        }))
+    }
+
+    /// Like [`Self::local_target`], but waits until the engine has loaded the site's state, which
+    /// it shows by admitting a message without events.
+    pub(super) async fn wait_for_local_target(
+        &self,
+        choice: &SiteChoice,
+    ) -> Result<Option<SiteTarget>, String> {
+        let attempt = || async {
+            let Some(target) = self.local_target(choice)? else { return Ok(None) };
+            match self.local.analyze(Some(target), Durability::Local, Vec::new()).await {
+                DataResponse::Analyzed => Ok(Some(target)),
+                _ => Err(format!("site {} is not ready on this node", choice.site)),
+            }
+        };
+        retry(APPEND_TIMEOUT, attempt).await
     }
 
     /// Sends the events of `sources` in one message per site. Returns each source's counts by node.

@@ -1,0 +1,199 @@
+//! Tests logs that are sent undecoded, and the fallback to appends.
+
+use super::*;
+use crate::client::{IngestClient, LogBuffer};
+use crate::message::{DataRequest, DataResponse, SiteChoice, StreamChunk, StreamStart};
+use host::Fingerprint;
+use parsers::DecoderOptions;
+
+const SITE: u32 = 65;
+
+/// Returns a cluster in which node 1 owns the site.
+fn two_nodes() -> TestCluster {
+    let cluster = TestCluster::new(&[(1, "eu"), (2, "eu")]);
+    {
+        let mut state = cluster.log.0.lock().unwrap();
+        state.sites = [("identity", 64), ("eu", SITE)].into();
+        state.owners.extend([(64, 2), (SITE, 1)]);
+    }
+    cluster
+}
+
+fn options() -> DecoderOptions {
+    DecoderOptions { reference_year: 2026, ..DecoderOptions::default() }
+}
+
+struct Sender<'a> {
+    client: IngestClient<'a>,
+    log: LogBuffer,
+    unread: std::slice::Chunks<'a, u8>,
+    /// The events that were acknowledged without having been decoded here.
+    streamed: u64,
+}
+
+impl<'a> Sender<'a> {
+    fn new(transport: &'a Transport, nodes: &[&str], text: &'a [u8]) -> Self {
+        let mut client = IngestClient::new(transport, Vec::new(), Durability::Local, HANG_TIMEOUT);
+        let nodes = nodes.iter().map(ToString::to_string).collect();
+        client.set_destination(nodes, Some(SiteChoice::new("eu")));
+        let mut log = LogBuffer::new("auth".into(), &options(), SendProgress::default());
+        log.allow_streaming();
+        Self { client, log, unread: text.chunks(100_003), streamed: 0 }
+    }
+
+    async fn send_until(&mut self, is_enough: fn(&LogBuffer) -> bool) {
+        while !is_enough(&self.log) {
+            while self.log.wants_more() {
+                match self.unread.next() {
+                    Some(bytes) => self.log.push(bytes),
+                    None => self.log.end(),
+                }
+            }
+
+            let is_streaming = self.log.is_undecoded();
+            let round = self.client.send_round(&mut [&mut self.log]).await.unwrap();
+            assert_eq!(round.refused, []);
+            if is_streaming {
+                self.streamed = self.log.sent.counts.events;
+            }
+        }
+    }
+}
+
+fn operator(cluster: &TestCluster, name: &str) -> Arc<Transport> {
+    cluster.transport(&Identity::operator("acme", name).unwrap())
+}
+
+struct Outcome {
+    sent: SendProgress,
+    streamed: u64,
+    findings: Vec<domain::Finding>,
+}
+
+/// Sends a log through one node, and checks that the owner has analyzed each event once.
+async fn send_through(node: &str, text: &[u8]) -> Outcome {
+    let cluster = two_nodes();
+    let nodes = [cluster.start(1).await, cluster.start(2).await];
+    let transport = operator(&cluster, "me");
+    let mut sender = Sender::new(&transport, &[node], text);
+    sender.send_until(LogBuffer::is_done).await;
+    for node in nodes {
+        node.kill().await;
+    }
+
+    let sent = sender.log.sent;
+    assert_eq!(sent.offset(), text.len() as u64);
+    assert_eq!(sent.tail, Fingerprint::from_tail(text));
+    assert_eq!(sent.analyzed_by, [(1, sent.counts.events)].into());
+    assert_eq!(cluster.analyzed(&[1]).values().sum::<u64>(), sent.counts.events);
+    let store = cluster.store(1);
+    let findings = store.view().unwrap().findings(&store::FindingQuery::default()).unwrap();
+    Outcome { sent, streamed: sender.streamed, findings }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stream_has_the_results_of_appends() {
+    let text = [b"{broken\n", log(17_000).trim_ascii_end()].concat();
+    let by_stream = send_through("1", &text).await;
+    let by_appends = send_through("2", &text).await;
+
+    assert_eq!((by_stream.streamed, by_appends.streamed), (17_000, 0));
+    assert_eq!(by_stream.sent.at, by_appends.sent.at);
+    assert_eq!(by_stream.sent.quarantined, by_appends.sent.quarantined);
+    assert!(!by_stream.findings.is_empty());
+    assert!(by_stream.findings == by_appends.findings);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn new_year_right_after_a_part_is_recognized() {
+    let lines = |date: &str, count| {
+        format!("{date} gate sshd[1]: Failed password for root from 10.1.0.7 port 22 ssh2\n")
+            .repeat(count)
+    };
+    let text = lines("Dec 31 23:59:59", limits::MAX_PART_EVENTS) + &lines("Jan  1 00:00:01", 3_000);
+    let outcome = send_through("1", text.as_bytes()).await;
+
+    assert_eq!(outcome.streamed, limits::MAX_PART_EVENTS as u64);
+    let latest = outcome.findings.iter().map(|finding| finding.last_seen.secs()).max();
+    assert_eq!(latest, Some(1_798_761_601), "expected 2027-01-01T00:00:01Z");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn oversized_record_in_a_stream_is_quarantined() {
+    for length in [limits::MAX_RECORD_BYTES + 9, 3 * limits::MAX_APPEND_BYTES] {
+        let text = [log(300), vec![b'x'; length], vec![b'\n'], log(300)].concat();
+        let counts = send_through("1", &text).await.sent.counts;
+        assert_eq!((counts.events, counts.quarantined), (600, 1));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn restart_with_parts_in_flight_counts_each_event_once() {
+    let cluster = two_nodes();
+    let one = cluster.start(1).await;
+    let two = cluster.start(2).await;
+    let transport = operator(&cluster, "me");
+    let text = log(EVENTS as usize);
+    let mut sender = Sender::new(&transport, &["1", "2"], &text);
+
+    sender.send_until(|log| log.sent.offset() > 0).await;
+    one.kill().await;
+    let one = cluster.start(1).await;
+    sender.send_until(LogBuffer::is_done).await;
+    one.kill().await;
+    two.kill().await;
+
+    assert!((1..EVENTS).contains(&sender.streamed));
+    assert_eq!(sender.log.sent.counts.events, EVENTS);
+    assert_eq!(cluster.analyzed(&[1]).values().sum::<u64>(), EVENTS);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn repeating_log_is_counted_but_not_analyzed() {
+    let cluster = two_nodes();
+    let nodes = [cluster.start(1).await, cluster.start(2).await];
+    let transport = operator(&cluster, "me");
+    let text = log(7_000);
+    let mut sender = Sender::new(&transport, &["1"], &text);
+    sender.log.sorted_until = log(6_900).len() as u64;
+
+    sender.send_until(LogBuffer::is_done).await;
+    for node in nodes {
+        node.kill().await;
+    }
+    assert_eq!(sender.streamed, 7_000);
+    assert_eq!(cluster.analyzed(&[1]).values().sum::<u64>(), 100);
+}
+
+/// Sends a request to node 1, and repeats it while that node is starting.
+async fn call(transport: &Transport, request: &DataRequest) -> DataResponse {
+    let peer = cluster::topology::Peer { node: 1, region: "eu".into(), address: "1".into() };
+    for () in attempts() {
+        match lane::call(transport, &peer, request, HANG_TIMEOUT).await.unwrap() {
+            DataResponse::Retry(_) => tokio::time::sleep(limits::RETRY_DELAY).await,
+            response => return response,
+        }
+    }
+    panic!("node 1 did not start")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stream_accepts_only_the_next_bytes_of_its_sender() {
+    let cluster = two_nodes();
+    let node = cluster.start(1).await;
+    let ann = operator(&cluster, "ann");
+    let bob = operator(&cluster, "bob");
+    let start = StreamStart { source: "auth".into(), options: options(), at: None };
+    let opened = call(&ann, &DataRequest::OpenStream(start)).await;
+    let DataResponse::StreamOpened(stream) = opened else { panic!("{opened:?}") };
+    let chunk = |source: &str, offset| {
+        let source = source.into();
+        DataRequest::ContinueStream(StreamChunk { stream, source, offset, end: None })
+    };
+
+    assert!(matches!(call(&bob, &chunk("auth", 0)).await, DataResponse::Refused(_)));
+    assert!(matches!(call(&ann, &chunk("mail", 0)).await, DataResponse::Refused(_)));
+    assert!(matches!(call(&ann, &chunk("auth", 9)).await, DataResponse::Refused(_)));
+    assert!(matches!(call(&ann, &chunk("auth", 0)).await, DataResponse::Streamed(_)));
+    node.kill().await;
+}
