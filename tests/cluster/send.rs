@@ -4,6 +4,7 @@
 use crate::os::Stdio;
 use crate::os::tempdir;
 use crate::os::thread::sleep;
+use crate::support::cluster::Cluster;
 use crate::support::command::watchfire;
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
@@ -64,6 +65,25 @@ fn global_durability_survives_region_loss() {
 #[test]
 fn region_durability_survives_node_loss() {
     send_with_kill(Layout::one_region(3), "region", 451);
+}
+
+/// The owner takes the log as a stream, and another node takes it in appends.
+#[test]
+fn streamed_log_resumes_and_counts_each_event_once() {
+    let cluster = Cluster::start();
+    cluster.settle();
+    let text = log(0);
+    let send = |lines: usize, options: &str| {
+        let content: String = text.split_inclusive('\n').take(lines).collect();
+        fs::write(cluster.dir().join("auth.log"), content).unwrap();
+        let result =
+            cluster.json(&format!("send auth.log --year 2026 --site eu --output json {options}"));
+        ["events", "earlier", "judged"].map(|name| result["auth.log"][name].as_u64().unwrap())
+    };
+
+    assert_eq!(send(6_000, "--to eu-1"), [6_000, 0, 6_000]);
+    assert_eq!(send(12_000, "--to eu-1"), [12_000, 6_000, 6_000]);
+    assert_eq!(send(12_100, "--to us-1 --again"), [12_100, 0, 100]);
 }
 
 #[test]

@@ -7,7 +7,8 @@
 //! The shipper repeatedly calls `fill` and sends from `log`, and calls `finish` when a log is done.
 //! A *position* is the saved offset up to which the cluster has acknowledged a log.
 
-use super::sorting::SortedPass;
+use super::retained_text::RetainedText;
+use super::sorting::{Probe, SortedPass, UnpackedInput};
 use super::{Error, ShipOutcome, ShipperContext, run_blocking};
 use crate::adapters::positions::{LogPosition, is_growing};
 use admin::SourceProgress;
@@ -135,7 +136,9 @@ pub(super) struct Feed {
     /// The log being sent. `None` between the files of a followed log, and after the end.
     current: Option<ActiveLog>,
     /// The pass that precedes `current` if the file is out of order.
-    sorting: Option<SortedPass>,
+    sorting: Option<Box<SortedPass>>,
+    /// The text that precedes that of `reader`.
+    retained: Option<RetainedText>,
     /// Whether the current log is the last.
     exhausted: bool,
     /// The time before which the input is not polled again.
@@ -154,6 +157,7 @@ impl Feed {
             reading: None,
             current: None,
             sorting: None,
+            retained: None,
             exhausted: false,
             idle_until: Duration::ZERO,
             saved_at: Duration::ZERO,
@@ -224,7 +228,12 @@ impl Feed {
         }
 
         let mut feed = Self::new(location, Reader::Once(input, location.clone()));
-        feed.current = Some(ActiveLog::start(ctx, position, before, None)?);
+        let mut current = ActiveLog::start(ctx, position, before, None)?;
+        // A stream holds records back until a part is full, which may take a pipe any time.
+        if matches!(location, InputLocation::File(path) if path.is_file()) {
+            current.log.allow_streaming();
+        }
+        feed.current = Some(current);
         Ok(Some(feed))
     }
 
@@ -256,18 +265,32 @@ impl Feed {
             return Ok(0);
         }
 
-        let (pass, buffered) =
-            SortedPass::probe(path, &current.position, &ctx.config.options, limit).await?;
-        if let Some(pass) = pass {
-            current.position.sorting = Some(pass.plan);
-            current.save_position(ctx)?;
-            self.sorting = Some(pass);
+        let options = &ctx.config.options;
+        let (probe, buffered) =
+            SortedPass::probe(path, &current.position, options, limit, &ctx.text_budget).await?;
+        match probe {
+            Probe::Unsorted(pass) => {
+                current.position.sorting = Some(pass.plan);
+                current.save_position(ctx)?;
+                self.sorting = Some(pass);
+            }
+            Probe::InOrder(unpacked) => self.reuse(unpacked),
         }
         Ok(buffered)
     }
 
+    /// Replaces the feed's own input, which is still at its start, with that of the sorter.
+    fn reuse(&mut self, unpacked: Option<Box<UnpackedInput>>) {
+        if let Some(unpacked) = unpacked
+            && let Some(Reader::Once(source, _)) = &mut self.reader
+        {
+            *source = unpacked.rest;
+            self.retained = Some(unpacked.text);
+        }
+    }
+
     pub fn sort_buffer_bytes(&self) -> usize {
-        self.sorting.as_ref().map_or(0, SortedPass::buffered_bytes)
+        self.sorting.as_deref().map_or(0, SortedPass::buffered_bytes)
     }
 
     /// Ends a sorted pass whose events are all acknowledged, and returns whether there was one.
@@ -281,6 +304,8 @@ impl Feed {
         current.log.sent.analyzed_by = std::mem::take(&mut pass.buffer.sent.analyzed_by);
         current.log.sorted_until = range.end;
         current.position.sorted_until = range.end;
+        let unpacked = pass.take_unpacked();
+        self.reuse(unpacked);
         self.sorting = None;
         Ok(true)
     }
@@ -363,6 +388,10 @@ impl Feed {
 
     /// Reads once. Returns `None` if the read is so slow that buffered records should go first.
     async fn read(&mut self) -> Result<Option<(ReadOutcome, Reader)>, Error> {
+        if let Some(bytes) = self.retained.as_mut().and_then(RetainedText::pop) {
+            return Ok(self.reader.take().map(|reader| (ReadOutcome::Bytes(bytes), reader)));
+        }
+
         // File reads always complete, and a file's batches must not depend on the disk's speed.
         let is_file = match &self.reader {
             Some(Reader::Once(_, InputLocation::File(path))) => path.is_file(),

@@ -10,6 +10,7 @@
 
 pub mod adapters;
 mod feed;
+mod retained_text;
 mod service;
 mod sorting;
 
@@ -28,6 +29,7 @@ use parsers::DecoderOptions;
 use pipeline::inputs::start_time;
 use pipeline::reader::{MAX_MERGED_INPUTS, QuarantineSample};
 use pipeline::recognition::UntypedCounts;
+use retained_text::TextBudget;
 use std::collections::{BTreeMap, VecDeque};
 use std::pin::pin;
 use std::sync::Arc;
@@ -175,6 +177,7 @@ struct ShipperContext {
     /// Whether the last round made no progress.
     is_stalled: bool,
     positions: PositionStore,
+    text_budget: TextBudget,
     config: ShipperConfig,
     clock: SystemClock,
 }
@@ -289,6 +292,7 @@ impl LogShipper {
                 discovered_at: Duration::ZERO,
                 is_stalled: false,
                 positions,
+                text_budget: TextBudget::default(),
                 config,
                 clock: SystemClock::start(),
             },

@@ -9,6 +9,7 @@
 
 use super::Error;
 use super::adapters::positions::{LogPosition, SortPlan, is_growing};
+use super::retained_text::{RetainedText, TextBudget};
 use super::run_blocking;
 use datapath::client::{self, LogBuffer};
 use datapath::limits::MAX_RECORD_BYTES;
@@ -29,9 +30,25 @@ pub(super) struct SortedPass {
     events: u64,
 }
 
+/// The result of reading ahead in a file.
+pub(super) enum Probe {
+    Unsorted(Box<SortedPass>),
+    /// The file is sent as it is.
+    InOrder(Option<Box<UnpackedInput>>),
+}
+
+/// A packed file, with all text that has been read from it.
+pub(super) struct UnpackedInput {
+    pub text: RetainedText,
+    pub rest: ByteSource,
+}
+
 struct SortingReader {
-    /// `None` after the end.
+    /// `None` while a blocking read owns it.
     input: Option<ByteSource>,
+    has_ended: bool,
+    /// `None` if the file will be read again.
+    text: Option<RetainedText>,
     /// The bytes left of the planned length. A compressed file is read to its end.
     remaining: u64,
     /// Whether an unterminated last line is a record, because the file is not growing.
@@ -42,17 +59,18 @@ struct SortingReader {
 }
 
 impl SortedPass {
-    /// Reads ahead from `position`, buffering at most `limit` bytes. Returns the pass if the file
-    /// is out of order, and the bytes that `detect` would hold for it at this point.
+    /// Reads ahead from `position`, buffering at most `limit` bytes. Also returns the bytes that
+    /// `detect` would hold for the file at this point.
     pub async fn probe(
         path: &Path,
         position: &LogPosition,
         options: &DecoderOptions,
         limit: usize,
-    ) -> Result<(Option<Self>, usize), Error> {
+        budget: &TextBudget,
+    ) -> Result<(Probe, usize), Error> {
         let location = InputLocation::File(path.to_owned());
         let start = position.at.offset;
-        let Some(length) = length(path)? else { return Ok((None, 0)) };
+        let Some(length) = length(path)? else { return Ok((Probe::InOrder(None), 0)) };
         let is_growing = is_growing(&location);
         let input = run_blocking(move || {
             let mut input = ByteSource::open(&location)?;
@@ -67,18 +85,18 @@ impl SortedPass {
         let interrupted = position.sorting.filter(|plan| plan.start == start);
         let plan = interrupted.unwrap_or(SortPlan { start, length, limit, is_whole });
 
-        let mut reader = SortingReader::new(path, input, position, plan, options);
+        let mut reader = SortingReader::new(path, input, position, plan, options, budget);
         let first = reader.next_batch().await?.filter(|_| reader.sorter.is_reordering());
         let buffered = reader.sorter.buffered_bytes();
         // There is no pass if the file is in order, or if the stream's name would be too long.
         let Some((first, stream)) = first.zip(stream_name(&position.source, &plan.to_string()))
         else {
-            return Ok((None, buffered));
+            return Ok((Probe::InOrder(reader.take_unpacked()), buffered));
         };
 
         let mut pass = Self { buffer: LogBuffer::sorted(stream, options), plan, reader, events: 0 };
         pass.push(first)?;
-        Ok((Some(pass), buffered))
+        Ok((Probe::Unsorted(Box::new(pass)), buffered))
     }
 
     fn push(&mut self, batch: EventBatch) -> Result<(), Error> {
@@ -95,6 +113,11 @@ impl SortedPass {
             }
         }
         Ok(())
+    }
+
+    /// Returns the input for the second pass, unless that must read the file again.
+    pub fn take_unpacked(&mut self) -> Option<Box<UnpackedInput>> {
+        self.reader.take_unpacked()
     }
 
     pub const fn buffered_bytes(&self) -> usize {
@@ -116,6 +139,7 @@ impl SortingReader {
         position: &LogPosition,
         plan: SortPlan,
         options: &DecoderOptions,
+        budget: &TextBudget,
     ) -> Self {
         let max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
         let options = DecoderOptions { max_record_bytes, ..options.clone() };
@@ -130,45 +154,118 @@ impl SortingReader {
         sorter.limit = plan.limit;
         let is_plain = input.packing() == Packing::Plain;
         let remaining = if is_plain { plan.length.saturating_sub(plan.start) } else { u64::MAX };
-        Self { input: Some(input), remaining, is_whole: plan.is_whole, options, decoder, sorter }
+        Self {
+            input: Some(input),
+            has_ended: false,
+            text: (!is_plain).then(|| RetainedText::new(budget.clone())),
+            remaining,
+            is_whole: plan.is_whole,
+            options,
+            decoder,
+            sorter,
+        }
     }
 
-    /// Returns the next batch in time order, or `None` at the end. `input` is taken for each read,
-    /// and put back only if more may follow.
+    fn take_unpacked(&mut self) -> Option<Box<UnpackedInput>> {
+        Some(Box::new(UnpackedInput { text: self.text.take()?, rest: self.input.take()? }))
+    }
+
+    /// Returns the next batch in time order, or `None` at the end.
     async fn next_batch(&mut self) -> Result<Option<EventBatch>, Error> {
         loop {
-            if let Some(batch) = self.sorter.next_batch(&mut self.decoder, self.input.is_none()) {
+            if let Some(batch) = self.sorter.next_batch(&mut self.decoder, self.has_ended) {
                 return Ok(Some(batch));
             }
+            if self.has_ended {
+                return Ok(None);
+            }
 
-            let Some(mut input) = self.input.take() else { return Ok(None) };
             let id = SourceId::default();
             // The sorter reads a newest-first log itself. `Forward` means that this is not one.
             match self.sorter.read_reversed(id, &self.options, &mut self.decoder).await? {
                 ReverseStep::Forward => {}
-                ReverseStep::More => {
-                    self.input = Some(input);
+                ReverseStep::More => continue,
+                ReverseStep::Ended => {
+                    self.has_ended = true;
                     continue;
                 }
-                ReverseStep::Ended => continue,
             }
 
+            let Some(mut input) = self.input.take() else { return Ok(None) };
             let (mut bytes, read, input) = run_blocking(move || {
                 let mut bytes = Vec::new();
                 let read = input.read_chunk(&mut bytes);
                 Ok((bytes, read, input))
             })
             .await?;
+            self.input = Some(input);
             bytes.truncate(usize::try_from(self.remaining).unwrap_or(usize::MAX));
             self.remaining -= bytes.len() as u64;
             self.decoder.push(&bytes);
 
+            self.has_ended = bytes.is_empty();
             match read {
-                Ok(_) if !bytes.is_empty() => self.input = Some(input),
+                Ok(_) if !self.has_ended => {
+                    self.text = self.text.take().and_then(|text| text.with(bytes))
+                }
                 Ok(_) if self.is_whole => self.decoder.finish(),
-                // The second pass reports the error or the incomplete line.
-                _ => {}
+                // The second pass reports the incomplete line, or meets the error again.
+                Ok(_) => {}
+                Err(_) => self.text = None,
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::adapters::positions::PositionStore;
+    use flate2::write::GzEncoder;
+    use std::io::Write as _;
+
+    /// Returns the text that the second pass gets for a compressed log, without its last `cut`
+    /// bytes, unless that pass has to read the file again.
+    async fn second_pass(text: &str, cut: usize) -> Option<String> {
+        let mut encoder = GzEncoder::new(Vec::new(), flate2::Compression::fast());
+        encoder.write_all(text.as_bytes()).unwrap();
+        let packed = encoder.finish().unwrap();
+        let mut file = tempfile::NamedTempFile::new().unwrap();
+        file.write_all(&packed[..packed.len() - cut]).unwrap();
+
+        let path = file.path();
+        let position = PositionStore::load(path.join("none")).for_file(path, path, None).unwrap();
+        let options = DecoderOptions::default();
+        let budget = TextBudget::default();
+        let probed = SortedPass::probe(path, &position, &options, 1 << 20, &budget).await;
+        let mut input = match probed.unwrap().0 {
+            Probe::InOrder(input) => input?,
+            Probe::Unsorted(mut pass) => {
+                while pass.reader.next_batch().await.unwrap().is_some() {}
+                pass.take_unpacked()?
+            }
+        };
+
+        let mut bytes: Vec<u8> = std::iter::from_fn(|| input.text.pop()).flatten().collect();
+        while input.rest.read_chunk(&mut bytes).unwrap() > 0 {}
+        String::from_utf8(bytes).ok()
+    }
+
+    fn log(second: fn(u32) -> u32) -> String {
+        (0..12_000)
+            .map(|n| format!("{{\"ts\":{}.0,\"a\":1}}\n", 1_767_600_000 + second(n)))
+            .collect()
+    }
+
+    #[tokio::test]
+    async fn packed_file_in_any_order_is_unpacked_once() {
+        for text in [log(|n| n), log(|n| n * 7_919 % 12_000), log(|n| 12_000 - n)] {
+            assert!(second_pass(&text, 0).await == Some(text));
+        }
+    }
+
+    #[tokio::test]
+    async fn truncated_file_is_read_again() {
+        assert!(second_pass(&log(|n| n * 7_919 % 12_000), 100).await.is_none());
     }
 }
