@@ -51,7 +51,11 @@ impl Markers {
             ParserSet(prefixes.fold(0, |all, (_, parsers)| all | parsers))
         };
 
-        let strings: Vec<&str> = owners.keys().copied().collect();
+        // In alphabetical order, the first searcher would get the strings that start with a space,
+        // and stop at every space instead of using SIMD. Short strings also slow down only one.
+        let mut strings: Vec<&str> = owners.keys().copied().collect();
+        strings.sort_by_key(|marker| marker.len());
+
         let searchers = strings.chunks(MAX_SEARCHED_STRINGS).filter_map(|chunk| {
             // Building fails only for gigabytes of strings.
             let searcher =
