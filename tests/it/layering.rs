@@ -191,7 +191,12 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("strsim", &["response", "search"], "names that may be misspelled"),
     ("rsigma-parser", &["detection"], "Sigma's YAML"),
     ("libyaml-rs", &["budgets"], "measures YAML before it is loaded"),
-    ("regex-syntax", &["detection", "budgets"], "what a regular expression needs, to ask it less"),
+    ("regex-automata", &["parsers"], "the automaton from which a faster matcher is derived"),
+    (
+        "regex-syntax",
+        &["detection", "budgets", "parsers"],
+        "what a regular expression needs, to ask it less",
+    ),
     (
         "rsigma-eval",
         &["detection"],

@@ -11,6 +11,7 @@ mod definition;
 mod derivation;
 mod mapping;
 mod markers;
+mod matcher;
 mod parser;
 mod path;
 mod pattern;

@@ -1,5 +1,7 @@
 //! The two kinds of pattern in a parser: wildcards and regular expressions.
 
+use super::matcher::{Groups, Matcher, Outcome};
+use domain::Text;
 use regex::Regex;
 use serde::Deserialize;
 use std::ops::Deref;
@@ -99,11 +101,19 @@ impl Wildcard {
 pub(super) struct LazyRegex {
     source: String,
     compiled: OnceLock<Result<Regex, regex::Error>>,
+    /// The fast path for groups, if it supports the pattern.
+    matcher: OnceLock<Option<Matcher>>,
+    group_names: OnceLock<Vec<Option<Text>>>,
 }
 
 impl From<String> for LazyRegex {
     fn from(source: String) -> Self {
-        Self { source, compiled: OnceLock::new() }
+        Self {
+            source,
+            compiled: OnceLock::new(),
+            matcher: OnceLock::new(),
+            group_names: OnceLock::new(),
+        }
     }
 }
 
@@ -114,6 +124,34 @@ impl LazyRegex {
 
     pub(super) fn get(&self) -> Result<&Regex, &regex::Error> {
         self.compiled.get_or_init(|| Regex::new(&self.source)).as_ref()
+    }
+
+    fn matcher(&self) -> Option<&Matcher> {
+        self.matcher.get_or_init(|| Matcher::new(&self.source)).as_ref()
+    }
+
+    /// Returns the groups of the first match in `text`.
+    pub(super) fn groups<'t>(&self, text: &'t str) -> Option<Groups<'t>> {
+        match self.matcher().map_or(Outcome::Undecided, |matcher| matcher.search(text)) {
+            Outcome::Match(groups) => Some(groups),
+            Outcome::NoMatch => None,
+            Outcome::Undecided => {
+                let groups = self.get().ok()?.captures(text)?;
+                Some(groups.iter().map(|group| Some(group?.as_str())).collect())
+            }
+        }
+    }
+
+    /// Returns the names of the groups, in the order of [`Self::groups`].
+    pub(super) fn group_names(&self) -> &[Option<Text>] {
+        // A pattern with a matcher is rarely worth compiling a second time.
+        if let Some(matcher) = self.matcher() {
+            return matcher.group_names();
+        }
+        self.group_names.get_or_init(|| {
+            let names = self.get().into_iter().flat_map(Regex::capture_names);
+            names.map(|name| name.map(Text::from)).collect()
+        })
     }
 }
 

@@ -236,11 +236,15 @@ pub(super) fn columns<'a>(
 /// Reads the named groups of the first pattern that matches.
 pub(super) fn groups<'a>(line: &'a str, patterns: &'a [LazyRegex]) -> Option<Fields> {
     patterns.iter().find_map(|pattern| {
-        let pattern = pattern.get().ok()?;
-        let groups = pattern.captures(line)?;
-        let named = pattern.capture_names().zip(groups.iter());
-        let fields = named.filter_map(|(name, group)| Some((name?.into(), group?.as_str().into())));
-        Some(fields.collect())
+        let groups = pattern.groups(line)?;
+
+        let mut fields = Fields::with_capacity(groups.len());
+        for (name, group) in pattern.group_names().iter().zip(groups) {
+            if let (Some(name), Some(text)) = (name, group) {
+                fields.push((name.clone(), text.into()));
+            }
+        }
+        Some(fields)
     })
 }
 

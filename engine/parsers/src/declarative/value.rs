@@ -181,10 +181,11 @@ impl Expression {
         }
         if let Some(pattern) = &self.extract {
             let text = path::scalar(&value)?;
-            let groups = pattern.get().ok()?.captures(&text)?;
+            let groups = pattern.groups(&text)?;
             // With alternatives, the first group that took part counts.
-            let group = groups.iter().skip(1).flatten().next().filter(|group| !group.is_empty())?;
-            value = owned_text(group.as_str());
+            let group =
+                groups.into_iter().skip(1).flatten().next().filter(|group| !group.is_empty())?;
+            value = owned_text(group);
         }
 
         if !self.values.is_empty() {

@@ -17,7 +17,14 @@ pub fn text(line: &[u8]) -> Cow<'_, str> {
         0x80..=0x9f => WINDOWS_1252_HIGH[usize::from(byte - 0x80)],
         _ => char::from(*byte),
     };
-    std::str::from_utf8(line).map_or_else(|_| line.iter().map(decode).collect(), Cow::Borrowed)
+    if let Ok(text) = std::str::from_utf8(line) {
+        return Cow::Borrowed(text);
+    }
+
+    // Most characters outside ASCII take two bytes.
+    let mut text = String::with_capacity(2 * line.len());
+    text.extend(line.iter().map(decode));
+    Cow::Owned(text)
 }
 
 /// An iterator over the cells of a line, trimmed and unquoted. An unclosed quote consumes the rest
