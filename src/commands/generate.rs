@@ -54,8 +54,8 @@ pub struct Arguments {
     /// in `beacon:period=30s,jitter=0.2,start=2h`
     #[arg(long, value_name = "KIND[:SETTINGS]")]
     campaign: Vec<String>,
-    /// Formats to write: zeek-tsv, zeek-json, eve, auth, auth-5424, csv; the host logs windows and
-    /// auditd; and, without attacks, cloudtrail, gcp, kubernetes, github, entra-signin,
+    /// Formats to write: zeek-tsv, zeek-json, eve, auth, auth-5424, csv; the host logs windows,
+    /// evtx and auditd; and, without attacks, cloudtrail, gcp, kubernetes, github, entra-signin,
     /// entra-audit, m365, okta, workspace and nginx, or services for all ten
     #[arg(long, value_name = "FORMAT", default_values = ["zeek-tsv", "auth"])]
     format: Vec<String>,

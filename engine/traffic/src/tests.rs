@@ -81,6 +81,13 @@ fn output_is_deterministic_per_seed() {
 #[test]
 fn all_formats_are_well_formed() {
     for (name, log) in bytes(&scenario(13, 0.5, &EVERY_KIND)) {
+        if name.ends_with(".evtx") {
+            let (header, chunks) = log.split_at(4_096);
+            assert!(header.starts_with(b"ElfFile\0"));
+            assert!(chunks.chunks(65_536).all(|chunk| chunk.starts_with(b"ElfChnk\0")));
+            continue;
+        }
+
         let text = String::from_utf8(log).unwrap();
         let mut lines = text.lines();
         if name.ends_with(".json") {

@@ -152,7 +152,8 @@ fn output_matches_golden_files() {
         })
         .collect();
     let dir = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden"));
-    for (_, format) in Format::ALL {
+    // EVTX is binary, so a test of the commands reads it back instead.
+    for (_, format) in Format::ALL.into_iter().filter(|(_, format)| *format != Format::Evtx) {
         for (name, mut writer) in format.streams(Labelling::Labelled) {
             let mut out = Vec::new();
             writer.begin(&mut out, Timestamp::from_micros(START)).unwrap();

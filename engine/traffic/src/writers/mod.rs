@@ -11,6 +11,7 @@ pub mod audit;
 pub mod auth_log;
 pub mod csv_flows;
 pub mod eve;
+pub mod evtx;
 pub mod labels;
 pub(crate) mod line;
 pub mod windows;
@@ -106,11 +107,13 @@ pub enum Format {
     Windows,
     /// Logs of the Linux audit daemon.
     Auditd,
+    /// Windows event logs in their binary format.
+    Evtx,
 }
 
 impl Format {
     /// All formats with their names.
-    pub const ALL: [(&'static str, Self); 8] = [
+    pub const ALL: [(&'static str, Self); 9] = [
         ("zeek-tsv", Self::ZeekTsv),
         ("zeek-json", Self::ZeekJson),
         ("eve", Self::Eve),
@@ -118,12 +121,13 @@ impl Format {
         ("auth-5424", Self::AuthLog5424),
         ("csv", Self::CsvFlows),
         ("windows", Self::Windows),
+        ("evtx", Self::Evtx),
         ("auditd", Self::Auditd),
     ];
 
     /// Returns whether this is a host log format.
     pub const fn is_host_log(self) -> bool {
-        matches!(self, Self::Windows | Self::Auditd)
+        matches!(self, Self::Windows | Self::Evtx | Self::Auditd)
     }
 
     pub fn parse(name: &str) -> Option<Self> {
@@ -152,6 +156,7 @@ impl Format {
             Self::AuthLog5424 => vec![("auth-5424.log".into(), auth_log(SyslogFormat::Rfc5424))],
             Self::CsvFlows => vec![("flows.csv".into(), Box::new(csv_flows::CsvFlows::default()))],
             Self::Windows => vec![("windows.json".into(), Box::new(windows::Windows::default()))],
+            Self::Evtx => vec![("windows.evtx".into(), Box::new(evtx::Evtx::default()))],
             Self::Auditd => vec![("audit.log".into(), Box::new(audit::Audit::default()))],
         }
     }
