@@ -37,8 +37,8 @@ pub struct Arguments {
     /// records. Fails unless every record is counted, backpressure applies and memory stays flat
     #[arg(long, value_name = "MINUTES", value_parser = parse_minutes)]
     soak: Option<Duration>,
-    /// Time complete user jobs instead: detection on the README's sample, Windows JSON and Zeek
-    /// JSON, and sending logs to three nodes
+    /// Time complete user jobs instead: detection and search in several kinds of logs, sending
+    /// logs to a cluster, and searching its archive
     #[arg(long, conflicts_with_all = ["soak", "events", "entities", "hot", "shards", "rate"])]
     jobs: bool,
     /// With --jobs: another watchfire binary, such as the last release, to compare in alternating
@@ -55,7 +55,8 @@ pub struct Arguments {
     /// With --jobs: hours of mixed logs to send; the other inputs are in proportion
     #[arg(long, default_value_t = 10.0, requires = "jobs")]
     hours: f64,
-    /// With --jobs: also count the instructions of `detect` with valgrind; takes minutes
+    /// With --jobs: also count the instructions of the jobs without a cluster, using valgrind;
+    /// takes minutes
     #[arg(long, requires = "jobs")]
     instructions: bool,
 }

@@ -26,12 +26,29 @@ fn jobs_are_measured_for_both_binaries_and_the_peer() {
     let output = bench.env("PATH", dir).output().unwrap();
     assert!(output.status.success(), "{}", text(&output.stderr));
     let output = text(&output.stdout);
-    assert_eq!(output.matches("relative to --beside").count(), 6, "{output}");
+    assert_eq!(output.matches("relative to --beside").count(), 14, "{output}");
     assert_eq!(output.matches("relative to rsigma").count(), 2, "{output}");
+    assert_eq!(output.matches("relative to detect").count(), 1, "{output}");
+    assert_eq!(output.matches("bytes/event").count(), 2, "{output}");
+    let (output, _) = output.split_once("size of the archive").unwrap();
     let own = output.lines().filter(|line| line.starts_with("  this "));
-    assert_eq!(own.filter(|line| !line.contains(" 0.00 CPU s")).count(), 6, "{output}");
+    assert_eq!(own.filter(|line| !line.contains(" 0.00 CPU s")).count(), 11, "{output}");
     let zeek = "engine eval -r sigma/rules/network/zeek --cross-rule-ac -e @zeek/conn.json\n";
     assert!(std::fs::read_to_string(calls).unwrap().ends_with(zeek));
+}
+
+#[test]
+fn generated_evtx_has_the_events_of_generated_json() {
+    let temp = tempfile::tempdir().unwrap();
+    let run = |arguments: &[&str]| try_run(temp.path(), arguments).unwrap();
+    run(&["generate", "--out=logs", "--hours=0.2", "--format=windows", "--format=evtx"]);
+
+    let query = "* | table time, EventID, Channel, user, src_ip, Image, CommandLine";
+    let events = |log| run(&["search", query, log, "--all", "--output=csv"]);
+    let from_evtx = events("logs/windows.evtx");
+
+    assert!(from_evtx.lines().count() > 200, "{from_evtx}");
+    assert_eq!(from_evtx, events("logs/windows.json"));
 }
 
 #[test]

@@ -6,17 +6,37 @@ use super::Arguments;
 use anyhow::{Context, Result, bail, ensure};
 use formatting::number;
 use host::usage;
-use std::io::{BufRead, BufReader};
+use std::fs::File;
+use std::io::{BufRead, BufReader, BufWriter, Write};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
+use tempfile::TempDir;
 
 /// Time that the nodes may take to exit after `up` is killed.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The other Sigma engine with which the JSON jobs are compared.
 const PEER: &str = "rsigma";
+
+/// The name of the binary from `--beside`.
+const BESIDE: &str = "beside";
+
+const ONE_REGION: &str = "eu";
+const THREE_REGIONS: &str = "eu,us,ap";
+
+/// The same Windows events in two formats.
+const WINDOWS_JSON: &str = "windows/windows.json";
+const WINDOWS_EVTX: &str = "windows/windows.evtx";
+
+/// A web server's log, and a copy with attempts at a buffer overflow.
+const WEB_LOG: &str = "web/nginx-access.log";
+const HOSTILE_WEB_LOG: &str = "web/hostile.log";
+
+/// Searches of an archive: for a value, for the most frequent values, and for a substring.
+const ARCHIVE_QUERIES: [&str; 3] =
+    ["EventID:4624 | count", "* | top Image", "CommandLine:*whoami*"];
 
 /// A command to time. In `line`, `INPUT` stands for `input`, and `BUNDLE` for a model bundle that
 /// the same binary trained on that input.
@@ -25,6 +45,28 @@ struct Job {
     input: &'static str,
     line: &'static str,
     sigma: Option<SigmaRules>,
+    target: Target<'static>,
+    /// A `detect` command for the same input, with which the job is compared.
+    detect_line: Option<&'static str>,
+}
+
+/// The object on which a command works.
+#[derive(Clone, Copy)]
+enum Target<'a> {
+    Files,
+    /// A cluster with one node in each region, which is started anew for each run.
+    NewCluster {
+        regions: &'static str,
+    },
+    Cluster(&'a LocalCluster),
+}
+
+/// One of the commands that take turns in a measurement.
+struct Contender<'a> {
+    name: &'static str,
+    program: &'a Program<'a>,
+    line: String,
+    target: Target<'a>,
 }
 
 /// The rules of SigmaHQ that fit a job's input.
@@ -36,9 +78,10 @@ struct SigmaRules {
     peer_options: &'static str,
 }
 
-const JOBS: [Job; 6] = {
+const JOBS: [Job; 11] = {
     const FIRST: &str = "detect INPUT --no-state --quiet";
     const TRAINED: &str = "detect INPUT --no-state --quiet --model BUNDLE";
+    const READ: &str = "search '* | count' INPUT";
     const SEND: &str = "send ../INPUT --durability region --quiet";
     let windows = SigmaRules {
         dir: "rules/windows",
@@ -47,15 +90,26 @@ const JOBS: [Job; 6] = {
     };
     let zeek = SigmaRules { dir: "rules/network/zeek", peer_options: "--cross-rule-ac" };
     const fn job(title: &'static str, input: &'static str, line: &'static str) -> Job {
-        Job { title, input, line, sigma: None }
+        Job { title, input, line, sigma: None, target: Target::Files, detect_line: None }
+    }
+    const fn send(title: &'static str, input: &'static str, regions: &'static str) -> Job {
+        Job { target: Target::NewCluster { regions }, ..job(title, input, SEND) }
     }
     [
         job("the README's sample, training while reading", "sample", FIRST),
         job("the README's sample with a trained bundle", "sample", TRAINED),
-        Job { sigma: Some(windows), ..job("Windows JSON", "windows/windows.json", TRAINED) },
+        Job { sigma: Some(windows), ..job("Windows JSON", WINDOWS_JSON, TRAINED) },
         Job { sigma: Some(zeek), ..job("Zeek JSON", "zeek/conn.json", TRAINED) },
-        job("mixed logs sent to three new nodes", "mixed", SEND),
-        job("one conn.log sent to three new nodes", "busy/conn.log", SEND),
+        job("EVTX", WINDOWS_EVTX, TRAINED),
+        job("reading EVTX", WINDOWS_EVTX, READ),
+        job("reading a web log", WEB_LOG, READ),
+        job("reading a web log with long binary requests", HOSTILE_WEB_LOG, READ),
+        send("mixed logs sent to three new nodes", "mixed", THREE_REGIONS),
+        send("one conn.log sent to three new nodes", "busy/conn.log", THREE_REGIONS),
+        Job {
+            detect_line: Some(FIRST),
+            ..send("Windows JSON sent to one new node", WINDOWS_JSON, ONE_REGION)
+        },
     ]
 };
 
@@ -80,7 +134,7 @@ pub fn run(args: &Arguments) -> Result<()> {
     let resolve = |path: &Path| path.canonicalize().with_context(|| path.display().to_string());
     let mut programs = vec![Program { path: std::env::current_exe()?, name: "this", dir }];
     if let Some(path) = &args.beside {
-        programs.push(Program { path: resolve(path)?, name: "beside", dir });
+        programs.push(Program { path: resolve(path)?, name: BESIDE, dir });
     }
 
     if let Some(sigma) = &args.sigma {
@@ -103,7 +157,7 @@ pub fn run(args: &Arguments) -> Result<()> {
     for job in &JOBS {
         run_job(job, &programs, peer.as_ref(), dir, args)?;
     }
-    Ok(())
+    run_archive_jobs(&programs, dir, args)
 }
 
 fn run_job(
@@ -125,53 +179,94 @@ fn run_job(
         }
     }
 
-    let mut lines: Vec<_> = programs.iter().map(|program| (program, line.clone())).collect();
+    let mut contenders: Vec<_> =
+        programs.iter().map(|program| program.contender(&line, job.target)).collect();
     if let Some(peer) = peer
         && let Some(SigmaRules { dir: rules, peer_options }) = sigma
     {
-        lines
-            .push((peer, format!("engine eval -r sigma/{rules} {peer_options} -e @{}", job.input)));
+        let line = format!("engine eval -r sigma/{rules} {peer_options} -e @{}", job.input);
+        contenders.push(peer.contender(&line, Target::Files));
+    }
+    if let Some(line) = job.detect_line {
+        let detect = programs[0].contender(&line.replace("INPUT", job.input), Target::Files);
+        contenders.push(Contender { name: "detect", ..detect });
     }
 
-    let events = count_records(&dir.join(job.input))?;
+    let text_input = if job.input == WINDOWS_EVTX { WINDOWS_JSON } else { job.input };
+    let events = count_records(&dir.join(text_input))?;
     let title = job.title;
     let rules = if sigma.is_some() { ", SigmaHQ's rules" } else { "" };
     println!("{title}{rules}; {} events, median of {} runs", number(events), args.rounds);
-    measure(&lines, events, args)
+    measure(&contenders, events, args)
 }
 
-/// Runs the programs in turn, and compares the first with each of the others.
-fn measure(lines: &[(&Program<'_>, String)], events: u64, args: &Arguments) -> Result<()> {
-    let mut all = vec![Vec::new(); lines.len()];
+/// Sends the Windows events to one node of each program, and measures its archive.
+fn run_archive_jobs(programs: &[Program<'_>], dir: &Path, args: &Arguments) -> Result<()> {
+    let events = count_records(&dir.join(WINDOWS_JSON))?;
+    println!("size of the archive of Windows JSON; {} events", number(events));
+
+    let mut clusters = Vec::new();
+    for program in programs {
+        let cluster = LocalCluster::start(program, ONE_REGION)?;
+        let cwd = cluster.dir.path();
+        program.run(cwd, &format!("send ../{WINDOWS_JSON} --quiet"))?;
+        // An export seals the journal, so the searches read only segments.
+        program.run(cwd, "archive export --to segments")?;
+        program.run(cwd, "cluster wait")?;
+
+        let bytes = total_size(&cwd.join("segments"))?;
+        let size = formatting::bytes(bytes);
+        println!("  {:6} {size:>9} {:8.1} bytes/event", program.name, bytes as f64 / events as f64);
+        clusters.push(cluster);
+    }
+
+    for query in ARCHIVE_QUERIES {
+        let line = format!("search '{query}'");
+        let contenders: Vec<_> = programs
+            .iter()
+            .zip(&clusters)
+            .map(|(program, cluster)| program.contender(&line, Target::Cluster(cluster)))
+            .collect();
+        println!("{line} in that archive; median of {} runs", args.rounds);
+        measure(&contenders, events, args)?;
+    }
+    Ok(())
+}
+
+/// Runs the contenders in turn, and compares the first with each of the others.
+fn measure(contenders: &[Contender<'_>], events: u64, args: &Arguments) -> Result<()> {
+    let mut all = vec![Vec::new(); contenders.len()];
     for _ in 0..args.rounds.get() {
-        for ((program, line), timings) in lines.iter().zip(&mut all) {
-            timings.push(program.timed(line)?);
+        for (contender, timings) in contenders.iter().zip(&mut all) {
+            timings.push(contender.timed()?);
         }
     }
 
-    for ((program, line), timing) in lines.iter().zip(&all) {
+    for (Contender { name, program, line, target }, timing) in contenders.iter().zip(&all) {
         let Timing { wall, cpu } = medians(timing);
         let rate = events as f64 / wall;
         let micros = cpu * 1e6 / events as f64;
         print!(
-            "  {:6} {wall:6.2} s {:>8} events/s {cpu:6.2} CPU s {micros:6.1} µs/event",
-            program.name,
+            "  {name:6} {wall:7.3} s {:>10} events/s {cpu:6.2} CPU s {micros:6.1} µs/event",
             number(rate as u64)
         );
-        if args.instructions && line.starts_with("detect") {
-            print!(" {:>8} instructions/event", number(program.instructions(line)? / events));
+        if args.instructions && matches!(target, Target::Files) && *name != PEER {
+            print!(
+                " {:>8} instructions/event",
+                number(program.instructions(line)? / events.max(1))
+            );
         }
         println!();
     }
 
-    for ((program, _), other) in lines.iter().zip(&all).skip(1) {
+    for (contender, other) in contenders.iter().zip(&all).skip(1) {
         let ratios: Vec<Timing> = all[0]
             .iter()
             .zip(other)
             .map(|(own, other)| Timing { wall: own.wall / other.wall, cpu: own.cpu / other.cpu })
             .collect();
         let Timing { wall, cpu } = medians(&ratios);
-        let name = if program.name == PEER { PEER } else { "--beside" };
+        let name = if contender.name == BESIDE { "--beside" } else { contender.name };
         println!("  time relative to {name}: {wall:.2}x elapsed, {cpu:.2}x CPU");
     }
     Ok(())
@@ -184,22 +279,54 @@ fn generate(program: &Program<'_>, hours: f64, seed: u64) -> Result<()> {
     let attack = scaled(27.);
     let windows = scaled(24.);
     let zeek = scaled(20.);
+    let web = scaled(120.);
     let busy = scaled(2.);
 
     let exfiltration = format!("exfiltration:slow,intensity=0.3,start={attack}h");
     for logs in [
         format!("sample --hours {sample} --rate 1 --campaign scan --campaign {exfiltration}"),
-        format!("windows --format windows --hosts 100 --users 80 --hours {windows}"),
+        format!("windows --format windows --format evtx --hosts 100 --users 80 --hours {windows}"),
         format!("zeek --format zeek-json --hours {zeek}"),
+        format!("web --format nginx --hours {web}"),
         format!("mixed --hours {hours} --campaign scan --campaign beacon"),
         format!("busy --hours {busy} --rate 60 --hosts 600"),
     ] {
         program.run(program.dir, &format!("generate --seed {seed} --out {logs}"))?;
     }
+    write_hostile_web_log(program.dir)?;
 
     // A small separate log, which `LocalCluster::start` sends before the timed run.
     let seed = seed.wrapping_add(2);
     program.run(program.dir, &format!("generate --seed {seed} --out first --hours 0.05"))
+}
+
+/// Copies the web log, and replaces some requests with 8 KB of bytes that are not UTF-8.
+fn write_hostile_web_log(dir: &Path) -> Result<()> {
+    /// About the rate in the log of a honeypot.
+    const LINES_PER_ATTACK: usize = 40;
+    let payload = b"\x90\x90\x02\xb1".repeat(2_000);
+
+    let mut out = BufWriter::new(File::create(dir.join(HOSTILE_WEB_LOG))?);
+    for (index, line) in BufReader::new(File::open(dir.join(WEB_LOG))?).lines().enumerate() {
+        let line = line?;
+        match line.split_once('"') {
+            Some((client_and_time, _)) if index % LINES_PER_ATTACK == LINES_PER_ATTACK - 1 => {
+                write!(out, "{client_and_time}\"SEARCH /")?;
+                out.write_all(&payload)?;
+                writeln!(out, r#"" 414 0 "-" "-""#)?;
+            }
+            _ => writeln!(out, "{line}")?,
+        }
+    }
+    Ok(out.flush()?)
+}
+
+/// Returns the bytes of a file, or of all files under a directory.
+fn total_size(path: &Path) -> Result<u64> {
+    if path.is_dir() {
+        return crate::paths::entries(path)?.iter().map(|entry| total_size(entry)).sum();
+    }
+    Ok(path.metadata()?.len())
 }
 
 /// Counts the records of a log, or of the logs in a directory, without Zeek's `#` header lines.
@@ -209,8 +336,8 @@ fn count_records(path: &Path) -> Result<u64> {
     }
 
     let mut records = 0;
-    for line in BufReader::new(std::fs::File::open(path)?).lines() {
-        if !line?.starts_with('#') {
+    for line in BufReader::new(File::open(path)?).split(b'\n') {
+        if !line?.starts_with(b"#") {
             records += 1;
         }
     }
@@ -226,11 +353,43 @@ fn medians(all: &[Timing]) -> Timing {
     Timing { wall: median(|timing| timing.wall), cpu: median(|timing| timing.cpu) }
 }
 
+/// Splits a command line at the spaces outside single quotes.
+fn split_arguments(line: &str) -> Vec<&str> {
+    let mut arguments = Vec::new();
+    for (index, part) in line.split('\'').enumerate() {
+        let is_quoted = index % 2 == 1;
+        if is_quoted {
+            arguments.push(part);
+        } else {
+            arguments.extend(part.split_whitespace());
+        }
+    }
+    arguments
+}
+
+impl Contender<'_> {
+    /// Times one run, without the start of a new cluster.
+    fn timed(&self) -> Result<Timing> {
+        let Self { program, line, .. } = self;
+        match self.target {
+            Target::Files => program.timed(line, None),
+            Target::Cluster(cluster) => program.timed(line, Some(cluster)),
+            Target::NewCluster { regions } => {
+                program.timed(line, Some(&LocalCluster::start(program, regions)?))
+            }
+        }
+    }
+}
+
 impl Program<'_> {
+    fn contender<'a>(&'a self, line: &str, target: Target<'a>) -> Contender<'a> {
+        Contender { name: self.name, program: self, line: line.to_owned(), target }
+    }
+
     /// Adds the arguments in `line` to `command`, and isolates it from the user's own state.
     fn prepare(&self, mut command: Command, cwd: &Path, line: &str) -> Command {
         let line = line.replace("BUNDLE", &format!("{}.model", self.name));
-        command.args(line.split(' ')).current_dir(cwd).env("XDG_STATE_HOME", cwd);
+        command.args(split_arguments(&line)).current_dir(cwd).env("XDG_STATE_HOME", cwd);
         command
     }
 
@@ -244,12 +403,9 @@ impl Program<'_> {
         Ok(())
     }
 
-    /// Times one run. A `send` gets a new cluster, whose start is not timed.
-    fn timed(&self, line: &str) -> Result<Timing> {
-        let scratch = tempfile::tempdir_in(self.dir)?;
-        let cluster = line.starts_with("send").then(|| LocalCluster::start(self, scratch.path()));
-        let cluster = cluster.transpose()?;
-        let cwd = if cluster.is_some() { scratch.path() } else { self.dir };
+    /// Times one run, including the work of the cluster's nodes.
+    fn timed(&self, line: &str, cluster: Option<&LocalCluster>) -> Result<Timing> {
+        let cwd = cluster.map_or(self.dir, |up| up.dir.path());
 
         // The kernel's total for child processes covers only those that have exited, so the running
         // nodes are added one by one.
@@ -289,11 +445,13 @@ struct LocalCluster {
     child: Child,
     /// Process IDs of the nodes.
     nodes: Vec<u32>,
+    /// The working directory of `up` and of its clients, beside the inputs.
+    dir: TempDir,
 }
 
 impl LocalCluster {
-    /// Runs `watchfire up` in `cwd` on three consecutive free ports, and waits until it is ready.
-    fn start(program: &Program<'_>, cwd: &Path) -> Result<Self> {
+    /// Runs `watchfire up` on consecutive free ports, and waits until it is ready.
+    fn start(program: &Program<'_>, regions: &str) -> Result<Self> {
         let free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
         let all_free = |first: &u16| (*first..first + 3).all(free);
         let port = (3_100..3_400)
@@ -301,12 +459,13 @@ impl LocalCluster {
             .find(all_free)
             .context("no free ports between 3100 and 3400")?;
 
-        let log = cwd.join("up.log");
-        let line = format!("up --port {port}");
-        let file = std::fs::File::create(&log)?;
-        let mut command = program.prepare(Command::new(&program.path), cwd, &line);
+        let dir = tempfile::tempdir_in(program.dir)?;
+        let log = dir.path().join("up.log");
+        let line = format!("up --port {port} --regions {regions}");
+        let file = File::create(&log)?;
+        let mut command = program.prepare(Command::new(&program.path), dir.path(), &line);
         command.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file);
-        let mut up = Self { child: command.spawn()?, nodes: Vec::new() };
+        let mut up = Self { child: command.spawn()?, nodes: Vec::new(), dir };
 
         loop {
             let has_ended = up.child.try_wait()?.is_some();
@@ -317,7 +476,7 @@ impl LocalCluster {
             if output.contains("\nready.") {
                 up.nodes = usage::children(up.child.id());
                 // This first send blocks until the entities have owners.
-                program.run(cwd, "send ../first/conn.log --quiet")?;
+                program.run(up.dir.path(), "send ../first/conn.log --quiet")?;
                 return Ok(up);
             }
             std::thread::sleep(Duration::from_millis(50));
