@@ -6,8 +6,13 @@ use serde_json::json;
 #[test]
 fn expensive_search_stops_within_a_row_group() {
     let cluster = start_region(1, "");
-    let record = json!({ "time": "2026-01-05T08:00:00Z", "note": "a".repeat(200) });
-    std::fs::write(cluster.dir().join("app.json"), format!("{record}\n").repeat(16_000)).unwrap();
+    // The notes differ, because a search tests each distinct value only once.
+    let line = |number| {
+        let note = format!("{} {number}", "a".repeat(200));
+        format!("{}\n", json!({ "time": "2026-01-05T08:00:00Z", "note": note }))
+    };
+    let log: String = (0..16_000).map(line).collect();
+    std::fs::write(cluster.dir().join("app.json"), log).unwrap();
     cluster.run("send app.json");
     assert_records(cluster.dir(), 16_000);
     let terms: Vec<String> = (0..500).map(|number| format!("note:*a?a*a?{number}*b")).collect();

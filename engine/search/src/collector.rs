@@ -252,7 +252,7 @@ impl Collector {
         let fields = goal.groupings.iter().flatten().chain(goal.extension.fields());
         self.extension.census.observe(view, fields);
         let read = |field: &str| column_value(view, field);
-        let found = Match { time: event.time, source, offset, read: &read };
+        let found = Match { time: event.time, source, offset, count: 1, read: &read };
         let Ok(()) = self.extension.add(goal, &found, || Ok::<_, Infallible>(row()));
     }
 

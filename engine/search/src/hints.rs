@@ -41,6 +41,11 @@ impl FieldCensus {
         self.is_present.get(field) == Some(&true)
     }
 
+    /// Notes that an examined event has a field.
+    pub fn mark_seen(&mut self, field: &str) {
+        self.is_present.insert(field.to_owned(), true);
+    }
+
     /// Looks for `fields` in an event.
     pub fn observe<'a>(
         &mut self,

@@ -21,6 +21,7 @@ mod query;
 mod replay;
 mod response;
 mod row;
+mod shape;
 mod stats;
 mod time;
 mod value;
@@ -40,7 +41,8 @@ pub use replay::Replay;
 pub use response::{DEFAULT_EVENTS, Gap, MAX_EVENTS, SearchRequest, SearchResponse, Table};
 pub use row::{
     IRREGULAR, KEYS, Key, Restorer, Row, StoredRow, TABLE_HEADER, UNPARSED, field_text,
-    rejected_event, unparsed_event,
+    rejected_event, unparsed_event, value_text,
 };
+pub use shape::{FieldEncoder, FieldValues, Location, Shape, Slot, ValueKind};
 pub use time::{TimeRange, format_time, parse_duration};
-pub use value::{SUMMARY, TIME, cell_text, column_value};
+pub use value::{SUMMARY, TIME, cell_text, cell_value, column_value};

@@ -28,18 +28,6 @@ pub struct Key {
     pub is_number: bool,
 }
 
-impl Key {
-    /// Converts a cell of this column to the value that the parsed event has.
-    pub fn value(&self, cell: &[u8]) -> serde_json::Value {
-        let text = String::from_utf8_lossy(cell);
-        match text.parse::<u16>() {
-            Ok(port) if self.is_number => port.into(),
-            _ if text.is_empty() => serde_json::Value::Null,
-            _ => text.into(),
-        }
-    }
-}
-
 const fn key(name: &'static str) -> Key {
     Key { column: name, field: name, is_number: false }
 }
@@ -154,7 +142,12 @@ pub fn rejected_event(record: &RejectedRecord, arrival: Timestamp) -> Event {
 
 /// Returns a field's value as text, which is empty if the event lacks the field.
 pub fn field_text(view: &EventView<'_>, name: &str) -> String {
-    match view.value(Field::parse(name), name) {
+    value_text(view.value(Field::parse(name), name))
+}
+
+/// Returns a value as text, which is empty if there is none.
+pub fn value_text(value: Option<EventValue<'_>>) -> String {
+    match value {
         None | Some(EventValue::Null) => String::new(),
         Some(value) => value.as_str().map_or_else(|| value.to_json().to_string(), Into::into),
     }

@@ -87,19 +87,18 @@ enum Accumulator {
 }
 
 impl Accumulator {
-    /// Returns the state after a single event.
-    fn new(function: Function, value: &Value, position: Position) -> Self {
+    /// Returns the state after `count` events with the same value.
+    fn new(function: Function, value: &Value, position: Position, count: u64) -> Self {
         let Position { time, offset } = position;
         let text = cell_text(value);
         let candidate = |order| Candidate { order, json: value.to_string() };
 
         match function {
             _ if value.is_null() => Self::Empty,
-            Function::Count => Self::Count(1),
+            Function::Count => Self::Count(count),
             Function::DistinctCount => Self::Distinct([hash_bytes(text.as_bytes())].into()),
-            Function::Sum | Function::Average => {
-                Decimal::parse(&text).map_or(Self::Empty, |number| Self::Sum(number, 1))
-            }
+            Function::Sum | Function::Average => Decimal::parse(&text)
+                .map_or(Self::Empty, |number| Self::Sum(number.times(count), count)),
             // Many logs write a dash for a missing number, and text sorts after all numbers.
             Function::Min | Function::Max if text == "-" => Self::Empty,
             Function::Min => Self::First(candidate((Ordered::new(&text), 0))),
@@ -162,12 +161,18 @@ pub(crate) struct Groups {
 }
 
 impl Groups {
-    /// Adds the event whose fields `read` returns.
-    pub fn add(&mut self, stats: &Stats, position: Position, read: &dyn Fn(&str) -> Value) {
+    /// Adds `count` events whose fields `read` returns.
+    pub fn add(
+        &mut self,
+        stats: &Stats,
+        position: Position,
+        count: u64,
+        read: &dyn Fn(&str) -> Value,
+    ) {
         let key = stats.by.iter().map(|field| cell_text(&read(field)).into_owned());
         let accumulators = stats.aggregates.iter().map(|aggregate| match &aggregate.field {
-            Some(field) => Accumulator::new(aggregate.function, &read(field), position),
-            None => Accumulator::Count(1),
+            Some(field) => Accumulator::new(aggregate.function, &read(field), position, count),
+            None => Accumulator::Count(count),
         });
         self.merge_group(key.collect(), accumulators.collect());
     }

@@ -2,7 +2,7 @@
 
 use crate::event::summary;
 use crate::time::format_time;
-use detection::rules::{EventView, Field};
+use detection::rules::{EventValue, EventView, Field};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::borrow::Cow;
@@ -18,11 +18,13 @@ pub fn column_value(view: &EventView<'_>, name: &str) -> Value {
     match name {
         TIME => format_time(view.event().time).into(),
         SUMMARY => summary(view).into(),
-        _ => {
-            let value = view.value(Field::parse(name), name).map(|value| value.to_json());
-            value.filter(|value| value != "").unwrap_or_default()
-        }
+        _ => cell_value(view.value(Field::parse(name), name)),
     }
+}
+
+/// Converts a field's value to a cell, which is null if the field is absent or empty.
+pub fn cell_value(value: Option<EventValue<'_>>) -> Value {
+    value.map(|value| value.to_json()).filter(|value| value != "").unwrap_or_default()
 }
 
 /// Returns the text of a cell, which is empty for null.
@@ -55,6 +57,10 @@ impl Decimal {
 
     pub const fn plus(self, other: Self) -> Self {
         Self(self.0.saturating_add(other.0))
+    }
+
+    pub fn times(self, count: u64) -> Self {
+        Self(self.0.saturating_mul(count.into()))
     }
 
     pub fn divided_by(self, count: u64) -> Self {

@@ -5,6 +5,7 @@ use ::archive::{AnalysisError, Analyzer, Archive, ArchiveDeps, Member, Positione
 use cluster::BoxFuture;
 use cluster::topology::ClusterView;
 use coordination::control_log::{ControlLog, Node};
+use coordination::features::Feature;
 use datapath::DataPath;
 use datapath::message::Durability;
 use datapath::priority::Priority;
@@ -30,6 +31,10 @@ pub(super) fn open(
         let log = log.clone();
         move |id| log.read(|log| log.nodes().has_left(id)).unwrap_or(false)
     };
+    let supports_field_columns = {
+        let log = log.clone();
+        move || log.supports(Feature::FieldColumns)
+    };
 
     let mut settings = config.archive.clone();
     let max_seal_mb = config.memory_budget().scale(::archive::MAX_SEAL_MB as usize);
@@ -44,6 +49,7 @@ pub(super) fn open(
         name: config.name.clone(),
         members: Box::new(move || log.read(members).unwrap_or_default()),
         has_left: Box::new(has_left),
+        supports_field_columns: Box::new(supports_field_columns),
         transport: Arc::clone(&running.transport),
         view: Arc::clone(view),
         rules: Arc::clone(&pipeline.rules),

@@ -85,6 +85,7 @@ pub enum Feature {
     ClusterRetention,
     AccountContainment,
     TokenExchange,
+    FieldColumns,
 }
 
 impl Feature {
@@ -126,6 +127,7 @@ impl Feature {
             | Self::SourcePriorities
             | Self::ClusterRetention
             | Self::TokenExchange
+            | Self::FieldColumns
             | Self::SiteLayouts => 4,
         })
     }
@@ -173,6 +175,7 @@ impl fmt::Display for Feature {
             Self::SiteLayouts => "exact counts while sites move or are divided",
             Self::ClusterRetention => "retention periods in a policy",
             Self::TokenExchange => "exchanging a token in one step",
+            Self::FieldColumns => "archive segments with a column for each field",
             Self::DetachedRuns => "playbook runs in detached regions",
             Self::LastingRuns => "keeping playbook runs that are in effect",
             Self::AccountContainment => "integrations that contain accounts",

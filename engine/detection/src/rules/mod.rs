@@ -46,3 +46,4 @@ pub use resequencer::{Error, MAX_PENDING_BATCHES, ReleasedBatch, Resequencer};
 pub use rsigma_eval::EventValue;
 pub use selection::{Error as SelectionError, Selection, longest_literal};
 pub use set::{RuleInfo, RuleMatches, RuleSet};
+pub use typed_value::typed_value;

@@ -26,10 +26,8 @@ fn flag(value: Option<bool>) -> Option<EventValue<'static>> {
 }
 
 /// Returns a field in the form in which the Sigma evaluator compares it with a rule's values.
-pub(super) fn typed_value<'v>(
-    view: &'v EventView<'_>,
-    typed: TypedField,
-) -> Option<EventValue<'v>> {
+#[inline]
+pub fn typed_value<'v>(view: &'v EventView<'_>, typed: TypedField) -> Option<EventValue<'v>> {
     let event = view.event();
     let port = |side: Option<&domain::Endpoint>| Some(EventValue::Int(i64::from(side?.port?)));
 

@@ -11,7 +11,8 @@ use super::Goal;
 use super::ranking::{RankedEvents, Ranking};
 use crate::hints::FieldCensus;
 use crate::row::StoredRow;
-use crate::stats::{Groups, Position, Stats};
+use crate::stats::{Function, Groups, Position, Stats};
+use crate::value::TIME;
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -31,6 +32,16 @@ impl GoalExtension {
         self.stats.is_some() || self.ranking.is_some()
     }
 
+    /// Returns whether the result depends on the time or the offset of each match.
+    pub fn needs_positions(&self) -> bool {
+        let mut aggregates = self.stats.iter().flat_map(|stats| &stats.aggregates);
+        self.ranking.is_some()
+            || self.fields().any(|field| field == TIME)
+            || aggregates.any(|aggregate| {
+                matches!(aggregate.function, Function::Earliest | Function::Latest)
+            })
+    }
+
     /// Returns the fields that are read from each match.
     pub fn fields(&self) -> impl Iterator<Item = &String> {
         let grouped = self.stats.iter().flat_map(|stats| &stats.by);
@@ -48,6 +59,9 @@ pub struct Match<'a> {
     /// The [`source_key`](crate::source_key) of its log.
     pub source: u64,
     pub offset: u64,
+    /// The number of matches with the same fields for which it stands. It must be 1 if the goal
+    /// [needs positions](GoalExtension::needs_positions).
+    pub count: u64,
     pub read: &'a dyn Fn(&str) -> Value,
 }
 
@@ -69,7 +83,7 @@ impl CollectorExtension {
     ) -> Result<(), E> {
         if let Some(stats) = &goal.extension.stats {
             let position = Position { time: event.time, offset: event.offset };
-            self.groups.add(stats, position, event.read);
+            self.groups.add(stats, position, event.count, event.read);
         }
 
         if let Some(ranking) = &goal.extension.ranking {

@@ -1,14 +1,16 @@
 //! A compiled filter, which can be evaluated on an event or column by column.
 //!
 //! A *term* tests one field, and is compiled to a Sigma *selection*. The *condition* combines the
-//! terms, to which it refers by index. The archive has columns for the raw record and for a few
-//! *key* fields, so terms on those can be tested without restoring the event.
+//! terms, to which it refers by index. The archive tests terms on the values in its columns,
+//! without restoring events. Every segment has columns for the raw record and a few *key* fields.
 
 use super::{Condition, Query, Term};
 use crate::error::QueryError;
 use crate::row::KEYS;
 use detection::rules::{EventValue, EventView, RAW_RECORD, Selection, longest_literal};
 use regex::bytes::{Regex, RegexBuilder};
+use serde_json::Value;
+use std::ops::RangeInclusive;
 
 /// The data that a predicate reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,17 +19,43 @@ pub enum Operand {
     Key(usize),
     /// The text of the raw record.
     Raw,
-    /// A field of the parsed event.
+    /// Any other field of the event.
     Event,
 }
 
 /// One compiled term.
 pub struct Predicate {
     pub operand: Operand,
-    field: String,
+    pub field: String,
     selection: Selection,
     /// Text that every matching value contains, which is much faster to test than the selection.
     literals: Option<Regex>,
+    comparison: Comparison,
+}
+
+/// The form of a term, as far as statistics and Bloom filters can use it.
+enum Comparison {
+    /// Equality with an ASCII text, which is in lower case here.
+    Text(String),
+    Integer(i64),
+    /// A lower or an upper bound.
+    Bound,
+    Other,
+}
+
+impl Comparison {
+    fn new(term: &Term) -> Self {
+        let is_literal =
+            |text: &str| !text.is_empty() && text.is_ascii() && !text.contains(['*', '?', '\\']);
+        match (term.modifier, &term.values[..]) {
+            ("", [Value::String(text)]) if is_literal(text) => {
+                Self::Text(text.to_ascii_lowercase())
+            }
+            ("", [value]) => value.as_i64().map_or(Self::Other, Self::Integer),
+            ("|gt" | "|gte" | "|lt" | "|lte", [_]) => Self::Bound,
+            _ => Self::Other,
+        }
+    }
 }
 
 impl Predicate {
@@ -39,7 +67,13 @@ impl Predicate {
         };
         let selection = Selection::compile(&term.to_rule())
             .map_err(|reason| QueryError(format!("invalid value for {}: {reason}", term.field)))?;
-        Ok(Self { operand, field: term.field.clone(), selection, literals: literals(term) })
+        Ok(Self {
+            operand,
+            field: term.field.clone(),
+            selection,
+            literals: literals(term),
+            comparison: Comparison::new(term),
+        })
     }
 
     /// Evaluates the predicate on the text of its operand.
@@ -48,15 +82,23 @@ impl Predicate {
             && self.selection.matches_value(Some(EventValue::Str(String::from_utf8_lossy(text))))
     }
 
-    pub fn matches_number(&self, number: i64) -> bool {
-        self.selection.matches_value(Some(EventValue::Int(number)))
+    /// Returns the only ASCII text without capital letters that matches, if there is just one.
+    pub fn only_text(&self) -> Option<&str> {
+        if let Comparison::Text(text) = &self.comparison { Some(text) } else { None }
     }
 
-    pub fn matches_absent(&self) -> bool {
-        self.selection.matches_value(None)
+    /// Returns `false` if it is certain that no integer within `bounds` matches.
+    pub fn may_match_within(&self, bounds: RangeInclusive<i64>) -> bool {
+        let matches = |number: &i64| self.matches_value(Some(EventValue::Int(*number)));
+        match &self.comparison {
+            Comparison::Integer(number) => bounds.contains(number),
+            Comparison::Bound => matches(bounds.start()) || matches(bounds.end()),
+            Comparison::Text(_) | Comparison::Other => true,
+        }
     }
 
-    pub(crate) fn matches_value(&self, value: Option<EventValue<'_>>) -> bool {
+    /// Evaluates the predicate on the value of its field, which is `None` if that is absent.
+    pub fn matches_value(&self, value: Option<EventValue<'_>>) -> bool {
         self.selection.matches_value(value)
     }
 }
@@ -67,7 +109,7 @@ fn literals(term: &Term) -> Option<Regex> {
         return None;
     }
 
-    let literal = |value: &serde_json::Value| {
+    let literal = |value: &Value| {
         let literal = longest_literal(value.as_str()?);
         literal.is_ascii().then(|| regex::escape(&literal))
     };
@@ -97,7 +139,7 @@ impl Filter {
         Ok(Self { predicates, condition })
     }
 
-    /// Returns the fields that only a parsed event has.
+    /// Returns the fields that are neither keys nor the raw record.
     pub fn event_fields(&self) -> impl Iterator<Item = &String> {
         let on_events =
             self.predicates.iter().filter(|predicate| predicate.operand == Operand::Event);
@@ -121,6 +163,39 @@ impl Filter {
     pub fn evaluate(&self, mut predicate: impl FnMut(usize) -> Option<bool>) -> Option<bool> {
         evaluate(&self.condition, &mut predicate)
     }
+
+    /// Does the same for many rows at once. `results` has a list for each predicate, which is empty
+    /// if it is unknown in all rows.
+    pub fn evaluate_rows(&self, results: &[Vec<Option<bool>>], rows: usize) -> Vec<Option<bool>> {
+        evaluate_rows(&self.condition, results, rows)
+    }
+}
+
+fn evaluate_rows(
+    condition: &Condition,
+    terms: &[Vec<Option<bool>>],
+    rows: usize,
+) -> Vec<Option<bool>> {
+    let (parts, decisive) = match condition {
+        Condition::Term(index) if terms[*index].is_empty() => return vec![None; rows],
+        Condition::Term(index) => return terms[*index].clone(),
+        Condition::Not(inner) => {
+            let results = evaluate_rows(inner, terms, rows).into_iter();
+            return results.map(|result| result.map(|holds| !holds)).collect();
+        }
+        Condition::All(parts) => (parts, false),
+        Condition::Any(parts) => (parts, true),
+    };
+
+    let mut results = vec![Some(!decisive); rows];
+    for part in parts {
+        for (result, next) in results.iter_mut().zip(evaluate_rows(part, terms, rows)) {
+            if *result != Some(decisive) && next != Some(!decisive) {
+                *result = next;
+            }
+        }
+    }
+    results
 }
 
 /// Evaluates the condition in three-valued logic, in which `None` is unknown.

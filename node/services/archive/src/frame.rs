@@ -3,16 +3,31 @@
 //!
 //! A frame is `length (4) | CRC-32 (4) | version (1) | header | rows`. The length and the checksum
 //! cover everything after them. A row holds the raw record, and either the encoded event or the
-//! number of a *schema*, which says how to parse the record again.
+//! number of a *schema*, which says how to parse the record again. In version 2, the event's
+//! fields follow each row, so that sealing need not parse it: their values, and their *shape*,
+//! which lists their names and kinds.
 
 use domain::event::Value;
 use domain::{Event, EventBatch, Text, Timestamp, codec};
 use parsers::RecordNotes;
-use search::{Row, TABLE_HEADER, TimeRange, rejected_event, source_key};
+use search::{FieldEncoder, FieldValues, Row, TABLE_HEADER, TimeRange, rejected_event, source_key};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-const VERSION: u8 = 1;
+/// The format of a frame, and of the segment that it becomes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Version {
+    V1 = 1,
+    /// Adds the fields of each event. Release 0.2.0 cannot read it.
+    V2 = 2,
+}
+
+impl Version {
+    pub fn from_number(number: u32) -> Option<Self> {
+        [Self::V1, Self::V2].into_iter().find(|version| *version as u32 == number)
+    }
+}
 
 /// The size at which a frame ends, so that it fits into a message with one more record.
 const FRAME_BYTES: usize = 512 << 10;
@@ -91,7 +106,21 @@ pub struct Frame {
     pub(crate) bytes: Vec<u8>,
 }
 
+/// The part of a row that version 2 adds.
+#[derive(Default, Serialize, Deserialize)]
+struct RowFields<'a> {
+    /// The position of the shape among those of the frame.
+    shape_number: usize,
+    /// The shape, in the first row that has it.
+    new_shape: Option<&'a [u8]>,
+    #[serde(borrow)]
+    values: FieldValues<'a>,
+}
+
 struct FrameBuilder {
+    version: Version,
+    fields: FieldEncoder,
+    shape_numbers: BTreeMap<Vec<u8>, usize>,
     header: Header,
     rows: Vec<u8>,
     frames: Vec<Frame>,
@@ -115,18 +144,38 @@ impl FrameBuilder {
         let row = Row { time, offset, keys: Row::keys_of(event), raw: &text, event: &encoded };
 
         // This fails only above the codec's size limit, and the decoder rejects such records.
-        if codec::append(&(schema_number as u32, row), &mut self.rows).is_ok() {
+        if codec::append(&(schema_number as u32, row), &mut self.rows).is_ok()
+            && self.add_fields(event).is_ok()
+        {
             let Header { rows, times, .. } = &mut self.header;
             *times = if *rows == 0 { TimeRange::at(time) } else { times.hull(TimeRange::at(time)) };
             *rows += 1;
         }
     }
 
+    fn add_fields(&mut self, event: &Event) -> Result<(), codec::Error> {
+        if self.version == Version::V1 {
+            return Ok(());
+        }
+
+        self.fields.encode(event);
+        let shape = self.fields.shape();
+        let known = self.shape_numbers.get(shape).copied();
+        let shape_number = known.unwrap_or(self.shape_numbers.len());
+        if known.is_none() {
+            self.shape_numbers.insert(shape.to_vec(), shape_number);
+        }
+
+        let new_shape = known.is_none().then_some(shape);
+        let fields = RowFields { shape_number, new_shape, values: self.fields.values() };
+        codec::append(&fields, &mut self.rows)
+    }
+
     /// Ends the current frame at the offset `end`, where the next one starts.
     fn close(&mut self, end: u64) {
         self.header.end = end;
         let mut bytes = Vec::with_capacity(self.rows.len() + HEADER_CAPACITY);
-        bytes.extend([0; PREFIX_BYTES].into_iter().chain([VERSION]));
+        bytes.extend([0; PREFIX_BYTES].into_iter().chain([self.version as u8]));
         if self.header.rows > 0 && codec::append(&self.header, &mut bytes).is_ok() {
             bytes.append(&mut self.rows);
             let (prefix, payload) = bytes.split_at_mut(PREFIX_BYTES);
@@ -138,11 +187,17 @@ impl FrameBuilder {
         self.header.start = end;
         self.header.rows = 0;
         self.header.schemas.clear();
+        self.shape_numbers.clear();
     }
 }
 
 /// Encodes the events and the rejected records. Unparsed ones get the time of their arrival, `now`.
-pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<Frame> {
+pub(crate) fn encode(
+    site: &str,
+    received: Received<'_>,
+    now: Timestamp,
+    version: Version,
+) -> Vec<Frame> {
     let Received { source, batches, notes } = received;
     let Some(PositionedBatch { start, .. }) = batches.first() else { return Vec::new() };
     let Some(PositionedBatch { batch: last, .. }) = batches.last() else { return Vec::new() };
@@ -155,7 +210,14 @@ pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<
         rows: 0,
         schemas: Vec::new(),
     };
-    let mut builder = FrameBuilder { header, rows: Vec::new(), frames: Vec::new() };
+    let mut builder = FrameBuilder {
+        version,
+        fields: FieldEncoder::default(),
+        shape_numbers: BTreeMap::new(),
+        header,
+        rows: Vec::new(),
+        frames: Vec::new(),
+    };
 
     // Rejected records are merged in by offset, so that each frame covers one byte range.
     let mut rejected = notes.rejected.iter().peekable();
@@ -201,8 +263,7 @@ fn header_field(notes: &RecordNotes, offset: u64, raw: &[u8]) -> Option<(Text, V
 /// The frames of a journal.
 #[derive(Default)]
 pub(crate) struct Contents<'a> {
-    /// Each header with its encoded rows.
-    pub frames: Vec<(Header, &'a [u8])>,
+    pub frames: Vec<StoredFrame<'a>>,
     /// The complete frames that cannot be read.
     pub damaged: u64,
 }
@@ -217,9 +278,11 @@ pub(crate) fn decode(mut journal: &[u8]) -> Contents<'_> {
         && !payload.is_empty()
     {
         let mut rows = &payload[1..];
-        let is_intact = payload[0] == VERSION && crc32fast::hash(payload) == checksum;
-        if is_intact && let Ok(header) = codec::take(&mut rows) {
-            contents.frames.push((header, rows));
+        if crc32fast::hash(payload) == checksum
+            && let Some(version) = Version::from_number(payload[0].into())
+            && let Ok(header) = codec::take(&mut rows)
+        {
+            contents.frames.push(StoredFrame { version, header, rows });
         } else {
             contents.damaged += 1;
         }
@@ -246,14 +309,42 @@ pub(crate) fn prefix_len(journal: &[u8], min_bytes: usize) -> Option<usize> {
     (end <= journal.len()).then_some(end)
 }
 
-/// Decodes the rows of a frame, each with its schema.
-pub(crate) fn rows<'a>(
-    header: &'a Header,
-    mut bytes: &'a [u8],
-) -> impl Iterator<Item = (&'a str, Row<'a>)> {
-    std::iter::from_fn(move || {
-        let (schema_number, row): (u32, Row<'_>) = codec::take(&mut bytes).ok()?;
-        let schema = (schema_number as usize).checked_sub(1).and_then(|at| header.schemas.get(at));
-        Some((schema.map_or("", |schema| schema), row))
-    })
+/// A frame in a journal.
+pub(crate) struct StoredFrame<'a> {
+    pub version: Version,
+    pub header: Header,
+    pub rows: &'a [u8],
+}
+
+/// A row with everything that a segment stores about it.
+pub(crate) struct Record<'a> {
+    pub site: &'a str,
+    pub source: &'a str,
+    pub schema: &'a str,
+    pub row: Row<'a>,
+    /// Empty if the fields are not stored.
+    pub shape: &'a [u8],
+    pub values: FieldValues<'a>,
+}
+
+impl StoredFrame<'_> {
+    pub fn records(&self) -> impl Iterator<Item = Record<'_>> {
+        let Header { site, source, schemas, .. } = &self.header;
+        let mut bytes = self.rows;
+        let mut shapes = Vec::new();
+
+        std::iter::from_fn(move || {
+            let (schema_number, row): (u32, Row<'_>) = codec::take(&mut bytes).ok()?;
+            let schema = (schema_number as usize).checked_sub(1).and_then(|at| schemas.get(at));
+            let schema = schema.map_or("", |schema| schema);
+
+            let fields = match self.version {
+                Version::V1 => RowFields::default(),
+                Version::V2 => codec::take(&mut bytes).ok()?,
+            };
+            shapes.extend(fields.new_shape);
+            let shape = shapes.get(fields.shape_number).copied().unwrap_or_default();
+            Some(Record { site, source, schema, row, shape, values: fields.values })
+        })
+    }
 }

@@ -7,7 +7,7 @@
 
 use crate::Archive;
 use crate::catalog::NOT_ARCHIVED;
-use crate::frame::{self, Frame, JournalKind, Received};
+use crate::frame::{self, Frame, JournalKind, Received, Version};
 use crate::message::{ArchiveRequest, ArchiveResponse};
 use crate::writer::{Append, Message};
 use cluster::rpc;
@@ -94,7 +94,8 @@ impl Archive {
 
     fn encode(&self, site: &str, received: &[Received<'_>]) -> Vec<Frame> {
         let now = self.deps.clock.wall();
-        received.iter().flat_map(|records| frame::encode(site, *records, now)).collect()
+        let version = if (self.deps.supports_field_columns)() { Version::V2 } else { Version::V1 };
+        received.iter().flat_map(|records| frame::encode(site, *records, now, version)).collect()
     }
 
     /// Selects the node that stores a site's records. Raw records stay in the home region of their

@@ -323,8 +323,14 @@ fn read_batches(
         }
     }
 
+    let is_clustered = group.shapes()?.is_some();
     let mut restorer = Restorer::default();
-    let restore = |(site, rows): (Text, Vec<StoredRow>)| {
+    let restore = |(site, mut rows): (Text, Vec<StoredRow>)| {
+        // Detection needs the order of time, which a group of version 2 does not keep. Version 1
+        // must stay as it is, because an earlier release may have begun to number its events.
+        if is_clustered {
+            rows.sort_by_key(|row| (row.time, row.offset));
+        }
         (
             site,
             restorer.batches(&rows).map(|(batch, _)| PositionedBatch { batch, start: 0 }).collect(),

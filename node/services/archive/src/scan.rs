@@ -1,24 +1,26 @@
-//! Searches one segment. Key columns decide first, then the raw text, and only the rows that are
-//! still undecided are parsed.
+//! Searches one segment. Key columns decide first, then the columns of other fields, then the raw
+//! text, and only the rows that are still undecided are parsed.
 //!
-//! A key column holds a commonly searched field in parsed form. It is empty if the event lacks the
-//! field, and `IRREGULAR` if the value does not fit, such as a list. A column's `rows` are indexes
-//! into its `values`, and a `Group` is a Parquet row group, sorted by time.
+//! A key column holds a commonly searched field, and every segment has it. A `Group` is a Parquet
+//! row group. Lists of its rows always ascend, because raw records are read front to back.
 //!
 //! The *goal* lists the search's outputs, and `found` collects this thread's part of the result.
 //! The *census* records which fields the parsed events have, for hints about the query.
 
+mod cells;
+mod census;
+
 use crate::segment::filter::RowFilter;
-use crate::segment::read::{Column, Group};
-use crate::segment::{EVENT, RAW, SCHEMA, SITE, SOURCE};
+use crate::segment::read::Group;
+use crate::segment::{SCHEMA, SITE, SOURCE};
+use cells::{Cells, FieldReader, Occurrences, count_values};
 use detection::rules::{EventView, RuleSet, WindowValues};
 use parquet::file::reader::FileReader;
 use search::{
-    Collector, Coverage, Filter, Goal, IRREGULAR, KEYS, Key, Match, Operand, Predicate, Restorer,
-    TIME, column_value, field_text, format_time, source_key,
+    Collector, Coverage, Filter, Goal, Match, Operand, Restorer, TIME, cell_value, column_value,
+    field_text, format_time, source_key, value_text,
 };
 use serde_json::Value;
-use std::collections::HashMap;
 
 /// The reason why a segment was not scanned to its end.
 #[derive(Debug, thiserror::Error)]
@@ -51,6 +53,8 @@ pub(crate) struct Scanner<'a> {
     rules: &'a RuleSet,
     must_stop: &'a dyn Fn() -> bool,
     restorer: Restorer,
+    fields: FieldReader,
+    samples: census::Samples,
     pub found: Collector,
 }
 
@@ -67,13 +71,15 @@ impl<'a> Scanner<'a> {
             rules,
             must_stop,
             restorer: Restorer::default(),
+            fields: FieldReader::default(),
+            samples: census::Samples::new(),
             found: Collector::default(),
         }
     }
 
     /// Fails once the scan must stop. One row can take milliseconds, so it runs for each.
     pub fn check_deadline(&self) -> Result<()> {
-        if (self.must_stop)() { Err(ScanError::Deadline) } else { Ok(()) }
+        check_deadline(self.must_stop)
     }
 
     /// Scans the rows of `file`, or those in `only`.
@@ -100,13 +106,13 @@ impl<'a> Scanner<'a> {
             let mut rows = self.select(&group, rows)?;
             self.found.searched += searched;
             if let Some(erased) = erased {
-                rows = try_retain(rows, |row| Ok(!erased.covers(&group, row)?))?;
+                rows = erased.kept_rows(&group, rows)?;
             }
 
             if !rows.is_empty() {
                 self.count(&group, &rows)?;
                 self.collect_fields(&group, &rows)?;
-                self.collect_page(&group, rows)?;
+                self.collect_page(&group, &rows)?;
             }
         }
         Ok(())
@@ -116,14 +122,11 @@ impl<'a> Scanner<'a> {
     fn rows_in_scope(&self, group: &Group<'_>, only: Option<&Coverage>) -> Result<Vec<usize>> {
         let range = self.goal.range;
         let span = group.span();
-        let mut rows: Vec<usize> = if range.contains(span.from) && range.contains(span.to) {
-            (0..group.len()).collect()
-        } else {
+        let mut rows: Vec<usize> = (0..group.len()).collect();
+        if !range.contains(span.from) || !range.contains(span.to) {
             let times = group.times()?;
-            let start = times.partition_point(|time| *time < range.from.micros());
-            let end = times.partition_point(|time| *time <= range.to.micros());
-            (start..end).collect()
-        };
+            rows.retain(|row| (range.from.micros()..=range.to.micros()).contains(&times[*row]));
+        }
 
         if let Some(site) = &self.goal.site {
             let sites = group.column(SITE)?;
@@ -139,58 +142,77 @@ impl<'a> Scanner<'a> {
 
     /// Returns those of `rows` that match.
     fn select(&mut self, group: &Group<'_>, rows: Vec<usize>) -> Result<Vec<usize>> {
-        let filter = match self.selector {
-            Selector::Filter(filter) if filter.predicates.is_empty() => return Ok(rows),
-            Selector::Filter(filter) => filter,
+        match self.selector {
+            Selector::Filter(filter) if filter.predicates.is_empty() => Ok(rows),
+            Selector::Filter(filter) => self.filter(group, rows, filter),
             Selector::Events(matches) => {
-                return try_retain(rows, |row| {
-                    self.with_event(group, row, |view, _| matches(view))
-                });
+                try_retain(rows, |row| self.with_event(group, row, |view, _| matches(view)))
             }
-        };
+        }
+    }
 
-        let keys = filter
-            .predicates
-            .iter()
-            .map(|predicate| self.evaluate_on_key(group, predicate))
-            .collect::<Result<Vec<_>>>()?;
-        let known = |index: usize, row: usize| keys[index].as_ref()?.get(row);
+    fn filter(
+        &mut self,
+        group: &Group<'_>,
+        rows: Vec<usize>,
+        filter: &Filter,
+    ) -> Result<Vec<usize>> {
+        let must_stop = self.must_stop;
+        let mut results =
+            Results { filter, by_predicate: vec![Vec::new(); filter.predicates.len()] };
+        self.evaluate(group, &rows, &mut results, |operand| matches!(operand, Operand::Key(_)))?;
+        let by_keys = results.clone();
 
-        try_retain(rows, |row| {
-            // `evaluate` returns `None` if the predicates known so far do not decide the filter.
-            if let Some(is_match) = filter.evaluate(|index| known(index, row)) {
+        let decided = results.combine(group);
+        let mut undecided = rows.clone();
+        undecided.retain(|row| decided[*row].is_none());
+        self.evaluate(group, &undecided, &mut results, |operand| operand == Operand::Event)?;
+
+        let decided = results.combine(group);
+        let mut is_parsed = vec![false; group.len()];
+        let matches = try_retain(rows, |row| {
+            if let Some(is_match) = decided[row] {
                 return Ok(is_match);
             }
-
             self.check_deadline()?;
-            let raw = group.column(RAW)?.get(row);
-            let with_raw = |index: usize| match &filter.predicates[index] {
-                predicate if predicate.operand == Operand::Raw => Some(predicate.matches_text(raw)),
-                _ => known(index, row),
-            };
-            if let Some(is_match) = filter.evaluate(with_raw) {
+            if let Some(is_match) = results.with_raw(group, row)? {
                 return Ok(is_match);
             }
 
+            is_parsed[row] = true;
             self.with_event(group, row, |view, found| {
                 found.extension.census.observe(view, filter.event_fields());
                 filter.matches(view)
             })
-        })
+        })?;
+
+        // Hints describe the events that neither keys nor raw text decide, as in a search of files.
+        let is_examined = |row| {
+            check_deadline(must_stop)?;
+            Ok(by_keys.with_raw(group, row)?.is_none())
+        };
+        undecided.retain(|row| !is_parsed[*row]);
+        for field in filter.event_fields() {
+            self.observe(group, &undecided, field, &is_examined)?;
+        }
+        Ok(matches)
     }
 
-    /// Evaluates a predicate for the whole group, if its operand is a key column.
-    fn evaluate_on_key<'g>(
-        &self,
-        group: &'g Group<'_>,
-        predicate: &Predicate,
-    ) -> Result<Option<KeyResults<'g>>> {
-        let Operand::Key(index) = predicate.operand else { return Ok(None) };
-        self.check_deadline()?;
-
-        let column = group.key(index)?;
-        let by_value = results(predicate, column, KEYS[index].is_number);
-        Ok(Some(KeyResults { column, by_value }))
+    /// Evaluates the predicates with the selected operands on the columns.
+    fn evaluate(
+        &mut self,
+        group: &Group<'_>,
+        rows: &[usize],
+        results: &mut Results<'_>,
+        is_selected: fn(Operand) -> bool,
+    ) -> Result<()> {
+        for (predicate, result) in results.filter.predicates.iter().zip(&mut results.by_predicate) {
+            if is_selected(predicate.operand) && !rows.is_empty() {
+                let check = || check_deadline(self.must_stop);
+                *result = self.fields.evaluate(group, rows, predicate, check)?;
+            }
+        }
+        Ok(())
     }
 
     /// Restores and enriches the event of a row, and passes it to `read`.
@@ -201,10 +223,12 @@ impl<'a> Scanner<'a> {
         read: impl FnOnce(&EventView<'_>, &mut Collector) -> T,
     ) -> Result<T> {
         self.check_deadline()?;
-        let cell = |position| group.column(position).map(|column| column.get(row));
-        let raw = cell(RAW)?;
+        let raw = group.raw(row)?;
+        let raw = raw.data();
+        let schema = group.column(SCHEMA)?.get(row);
+        let encoded = group.event(row)?;
 
-        let mut event = [self.restorer.restore(group.time(row)?, raw, cell(SCHEMA)?, cell(EVENT)?)];
+        let mut event = [self.restorer.restore(group.time(row)?, raw, schema, encoded.data())];
         self.rules.context.current().enrich(&mut event);
         Ok(read(&EventView::new(&event[0], &WindowValues::default(), raw), &mut self.found))
     }
@@ -223,79 +247,111 @@ impl<'a> Scanner<'a> {
         }
 
         for (grouping, fields) in self.goal.groupings.iter().enumerate() {
-            let Some(columns) = key_columns(group, fields)? else {
-                for row in rows {
-                    let read = |view: &EventView<'_>, found: &mut Collector| {
-                        found.extension.census.observe(view, fields);
-                        fields.iter().map(|field| field_text(view, field)).collect()
-                    };
-                    let values = self.with_event(group, *row, read)?;
-                    self.found.add_group(grouping, values, 1);
-                }
-                continue;
-            };
-
-            let columns: Vec<&Column> = columns.into_iter().map(|(_, column)| column).collect();
-            for Occurrences { row, count } in count_values(&columns, rows) {
-                let values =
-                    columns.iter().map(|column| String::from_utf8_lossy(column.get(row)).into());
+            let Projection { columns, known, unknown } = self.project(group, rows, fields)?;
+            for Occurrences { row, count } in count_values(&columns, &known) {
+                let values = columns.iter().map(|cells| value_text(cells.get(row).value()));
                 self.found.add_group(grouping, values.collect(), count);
+            }
+            for row in unknown {
+                let values = self.with_event(group, row, |view, found| {
+                    found.extension.census.observe(view, fields);
+                    fields.iter().map(|field| field_text(view, field)).collect()
+                })?;
+                self.found.add_group(grouping, values, 1);
             }
         }
         Ok(())
     }
 
-    /// Passes the matches to `stats` or `sort`, without parsing them if the key columns suffice.
+    /// Reads `fields` from the columns, and keeps the census for the rows that need no parsing.
+    fn project<'g>(
+        &mut self,
+        group: &'g Group<'_>,
+        rows: &[usize],
+        fields: &[String],
+    ) -> Result<Projection<'g>> {
+        let mut columns = Vec::new();
+        for field in fields {
+            self.check_deadline()?;
+            columns.push(self.fields.read(group, rows, field)?);
+        }
+
+        let (known, unknown): (Vec<usize>, Vec<usize>) =
+            rows.iter().partition(|row| columns.iter().all(|cells| cells.get(**row).is_known()));
+        for field in fields {
+            self.observe(group, &known, field, &|_| Ok(true))?;
+        }
+        Ok(Projection { columns, known, unknown })
+    }
+
+    /// Passes the matches to `stats` or `sort`.
     fn collect_fields(&mut self, group: &Group<'_>, rows: &[usize]) -> Result<()> {
         let goal = self.goal;
         if !goal.extension.needs_matches() {
             return Ok(());
         }
-        let fields: Vec<&String> = goal.extension.fields().filter(|name| *name != TIME).collect();
-        let columns = key_columns(group, &fields)?;
+        let fields: Vec<String> =
+            goal.extension.fields().filter(|name| *name != TIME).cloned().collect();
+        let Projection { columns, known, unknown } = self.project(group, rows, &fields)?;
+
         let mut source_of = source_keys(group)?;
         let offsets = group.offsets()?;
-
-        for &row in rows {
-            let time = group.time(row)?;
-            let source = source_of(row);
-            let offset = offsets[row].cast_unsigned();
-            let add = |found: &mut Collector, read: &dyn Fn(&str) -> Value| {
-                found.extension.add(goal, &Match { time, source, offset, read }, || group.row(row))
+        let mut add =
+            |found: &mut Collector, Occurrences { row, count }, read: &dyn Fn(&str) -> Value| {
+                let offset = offsets[row].cast_unsigned();
+                let event =
+                    Match { time: group.time(row)?, source: source_of(row), offset, count, read };
+                found.extension.add(goal, &event, || group.row(row))
             };
 
-            if let Some(columns) = &columns {
-                let read = |name: &str| match columns.iter().find(|(key, _)| key.field == name) {
-                    Some((key, column)) => key.value(column.get(row)),
-                    // `TIME` is the only requested field that has no key column.
-                    None => format_time(time).into(),
-                };
-                add(&mut self.found, &read)?;
-            } else {
-                self.with_event(group, row, |view, found| {
-                    found.extension.census.observe(view, fields.iter().copied());
-                    add(found, &|name| column_value(view, name))
-                })??;
-            }
+        let distinct = if goal.extension.needs_positions() {
+            known.into_iter().map(|row| Occurrences { row, count: 1 }).collect()
+        } else {
+            count_values(&columns, &known)
+        };
+        for occurrences in distinct {
+            let time = group.time(occurrences.row)?;
+            let read = |name: &str| match fields.iter().position(|field| field == name) {
+                Some(index) => cell_value(columns[index].get(occurrences.row).value()),
+                // `TIME` is the only requested field that is not in `fields`.
+                None => format_time(time).into(),
+            };
+            add(&mut self.found, occurrences, &read)?;
+        }
+
+        for row in unknown {
+            self.with_event(group, row, |view, found| {
+                found.extension.census.observe(view, &fields);
+                add(found, Occurrences { row, count: 1 }, &|name| column_value(view, name))
+            })??;
         }
         Ok(())
     }
 
     /// Offers the matches to the result's page of events. A row is read in full only if its rank,
     /// its position in time order, can still put it on the page.
-    fn collect_page(&mut self, group: &Group<'_>, mut rows: Vec<usize>) -> Result<()> {
+    fn collect_page(&mut self, group: &Group<'_>, rows: &[usize]) -> Result<()> {
         if !self.found.wants_range(self.goal, group.span()) {
             return Ok(());
-        }
-        if !self.goal.is_oldest_first {
-            rows.reverse();
         }
 
         let mut source_of = source_keys(group)?;
         let offsets = group.offsets()?;
-        for row in rows {
+        let mut candidates = Vec::new();
+        for &row in rows {
             let rank =
                 self.goal.rank(group.time(row)?, source_of(row), offsets[row].cast_unsigned());
+            if self.found.wants(self.goal, rank) {
+                candidates.push((rank, row));
+            }
+        }
+
+        // One row beyond the limit tells the collector that there is another page.
+        candidates.sort_unstable();
+        candidates.dedup_by_key(|(rank, _)| *rank);
+        candidates.truncate(self.goal.limit.saturating_add(1));
+        candidates.sort_unstable_by_key(|(_, row)| *row);
+        for (rank, row) in candidates {
             if self.found.wants(self.goal, rank) {
                 self.found.add_event(self.goal, rank, group.row(row)?);
             }
@@ -304,36 +360,44 @@ impl<'a> Scanner<'a> {
     }
 }
 
-/// The results of a predicate on a key column.
-struct KeyResults<'g> {
-    column: &'g Column,
-    /// `None` for a value that does not decide the predicate.
-    by_value: Vec<Option<bool>>,
+fn check_deadline(must_stop: &dyn Fn() -> bool) -> Result<()> {
+    if must_stop() { Err(ScanError::Deadline) } else { Ok(()) }
 }
 
-impl KeyResults<'_> {
-    fn get(&self, row: usize) -> Option<bool> {
-        self.by_value[self.column.rows[row] as usize]
-    }
+/// Some fields of the matching rows.
+struct Projection<'g> {
+    columns: Vec<Cells<'g>>,
+    /// The rows for which `columns` have all of the fields.
+    known: Vec<usize>,
+    /// The rows that must be parsed.
+    unknown: Vec<usize>,
 }
 
-/// Returns the key column of each field, or `None` unless they hold all values of those fields.
-fn key_columns<'g>(
-    group: &'g Group<'_>,
-    fields: &[impl AsRef<str>],
-) -> Result<Option<Vec<(Key, &'g Column)>>> {
-    let mut columns = Vec::new();
-    for field in fields {
-        let Some(index) = KEYS.iter().position(|key| key.field == field.as_ref()) else {
-            return Ok(None);
-        };
-        let column = group.key(index)?;
-        if column.values.iter().any(|value| value.data() == IRREGULAR.as_bytes()) {
-            return Ok(None);
-        }
-        columns.push((KEYS[index], column));
+/// The results of a filter's predicates in one group, as far as they are known.
+#[derive(Clone)]
+struct Results<'f> {
+    filter: &'f Filter,
+    /// A result for each row of the group, or none before the predicate is evaluated.
+    by_predicate: Vec<Vec<Option<bool>>>,
+}
+
+impl Results<'_> {
+    /// Returns for each row whether it matches, or `None` if that depends on an unknown result.
+    fn combine(&self, group: &Group<'_>) -> Vec<Option<bool>> {
+        self.filter.evaluate_rows(&self.by_predicate, group.len())
     }
-    Ok(Some(columns))
+
+    /// Returns the same for one row, with the help of its raw text.
+    fn with_raw(&self, group: &Group<'_>, row: usize) -> Result<Option<bool>> {
+        let predicates = &self.filter.predicates;
+        let needs_raw = predicates.iter().any(|predicate| predicate.operand == Operand::Raw);
+        let raw = needs_raw.then(|| group.raw(row)).transpose()?;
+
+        Ok(self.filter.evaluate(|index| match predicates[index].operand {
+            Operand::Raw => Some(predicates[index].matches_text(raw.as_ref()?.data())),
+            _ => *self.by_predicate[index].get(row)?,
+        }))
+    }
 }
 
 fn try_retain(
@@ -349,52 +413,6 @@ fn try_retain(
     }
     rows.truncate(kept);
     Ok(rows)
-}
-
-/// Evaluates a predicate on each value of a key column.
-fn results(predicate: &Predicate, column: &Column, is_number: bool) -> Vec<Option<bool>> {
-    let result = |value: &[u8]| match value {
-        [] => Some(predicate.matches_absent()),
-        _ if value == IRREGULAR.as_bytes() => None,
-        _ if is_number => Some(predicate.matches_number(str::from_utf8(value).ok()?.parse().ok()?)),
-        _ => Some(predicate.matches_text(value)),
-    };
-    column.values.iter().map(|value| result(value.data())).collect()
-}
-
-/// The number of rows with the same values, and the last of those rows.
-#[derive(Clone, Copy, Default)]
-struct Occurrences {
-    row: usize,
-    count: u64,
-}
-
-impl Occurrences {
-    const fn add(&mut self, row: usize) {
-        self.row = row;
-        self.count += 1;
-    }
-}
-
-/// Returns one row and the count for each combination of values.
-fn count_values(columns: &[&Column], rows: &[usize]) -> Vec<Occurrences> {
-    if let [column] = columns {
-        let mut counts = vec![Occurrences::default(); column.values.len()];
-        for &row in rows {
-            counts[column.rows[row] as usize].add(row);
-        }
-        counts.retain(|occurrences| occurrences.count > 0);
-        return counts;
-    }
-
-    // A grouping has at most four fields, so their 32-bit value indexes fit into one key.
-    let mut counts: HashMap<u128, Occurrences> = HashMap::new();
-    for row in rows {
-        let key =
-            columns.iter().fold(0, |key: u128, column| key << 32 | u128::from(column.rows[*row]));
-        counts.entry(key).or_default().add(*row);
-    }
-    counts.into_values().collect()
 }
 
 /// Returns a function from a row to its [`source_key`].

@@ -1,7 +1,9 @@
 //! Tests of the storage formats.
 
+mod columns;
+
 use crate::catalog::Catalog;
-use crate::frame::{self, Frame, JournalKind, PositionedBatch, Received};
+use crate::frame::{self, Frame, JournalKind, PositionedBatch, Received, Version};
 use crate::segment::read::Group;
 use domain::{Event, SourceId, Timestamp};
 use parsers::{Decoder, DecoderOptions};
@@ -12,6 +14,10 @@ const NOW: Timestamp = Timestamp::from_micros(1_767_600_000_000_000);
 
 /// Returns the frames of a log, and its events.
 fn encode(log: &[u8], is_pushed: bool) -> (Vec<Frame>, Vec<Event>) {
+    encode_as(Version::V2, log, is_pushed)
+}
+
+fn encode_as(version: Version, log: &[u8], is_pushed: bool) -> (Vec<Frame>, Vec<Event>) {
     let options =
         DecoderOptions { reference_year: 2019, utc_offset_seconds: 7_200, ..Default::default() };
     let mut decoder = match is_pushed {
@@ -27,7 +33,12 @@ fn encode(log: &[u8], is_pushed: bool) -> (Vec<Frame>, Vec<Event>) {
         let start = std::mem::replace(&mut start, batch.end_offset);
         let batches = &[PositionedBatch { batch, start }];
         let notes = &decoder.take_notes();
-        frames.extend(frame::encode("eu", Received { source: "log", batches, notes }, NOW));
+        frames.extend(frame::encode(
+            "eu",
+            Received { source: "log", batches, notes },
+            NOW,
+            version,
+        ));
     }
     (frames, events)
 }
@@ -61,8 +72,8 @@ fn assert_restores(rows: &[StoredRow], events: Vec<Event>, name: &str) {
     assert_eq!(Vec::from_iter(restored), Vec::from_iter(events.into_iter().map(plain)), "{name}");
 }
 
-#[test]
-fn rows_of_every_format_restore_the_events_that_were_analyzed() {
+/// Returns a log of every format, with its name.
+fn sample_logs() -> Vec<(String, Vec<u8>)> {
     let engine = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../engine");
     let dirs =
         ["parsers", "traffic"].map(|it| std::fs::read_dir(engine.join(it).join("tests/golden")));
@@ -77,6 +88,12 @@ fn rows_of_every_format_restore_the_events_that_were_analyzed() {
         let log: String = parser.tests().iter().map(|test| line(&test.record)).collect();
         logs.push(((*name).to_owned(), log.into()));
     }
+    logs
+}
+
+#[test]
+fn rows_of_every_format_restore_the_events_that_were_analyzed() {
+    let logs = sample_logs();
     for ((name, log), is_pushed) in logs.iter().flat_map(|it| [(it, false), (it, true)]) {
         let (temp, (frames, events)) = (tempfile::tempdir().unwrap(), encode(log, is_pushed));
         let catalog = open(temp.path());
@@ -137,7 +154,11 @@ fn added_parser_reads_table_rows_in_segments_without_their_header() {
                 let received =
                     Received { source: "log", batches: &[PositionedBatch { batch, start }], notes };
                 catalog
-                    .append(&frame::encode("eu", received, NOW), JournalKind::Analyzed, NOW)
+                    .append(
+                        &frame::encode("eu", received, NOW, Version::V2),
+                        JournalKind::Analyzed,
+                        NOW,
+                    )
                     .unwrap();
             }
             catalog.close_journals();

@@ -38,8 +38,8 @@ impl Catalog {
     pub(super) fn recover_journal(&self, id: &str) -> Result<SegmentInfo> {
         let (bytes, _) = self.dir.read_journal(id).map_err(reason)?;
         let mut info = self.new_info(id);
-        for (header, _) in &frame::decode(&bytes).frames {
-            info.add(header);
+        for frame in &frame::decode(&bytes).frames {
+            info.add(&frame.header);
         }
         info.bytes = bytes.len() as u64;
         Ok(info)

@@ -9,11 +9,13 @@ use crate::frame;
 use crate::segment::{self, SegmentInfo};
 use bytes::Bytes;
 use domain::lock;
+use parquet::file::properties::ReaderProperties;
 use parquet::file::reader::{FileReader, SerializedFileReader};
+use parquet::file::serialized_reader::ReadOptionsBuilder;
 use std::sync::Arc;
 
 /// The size of the pieces in which a journal is converted. A search repeats at most this much work.
-const PIECE_BYTES: usize = 256 << 10;
+const PIECE_BYTES: usize = 512 << 10;
 
 /// One journal is open for analyzed records, and one for deferred records.
 const MAX_SNAPSHOTS: usize = 2;
@@ -71,7 +73,9 @@ impl Catalog {
             return convert(&mut self.new_info(id), &journal);
         }
         let file = self.dir.open(id).map_err(reason)?;
-        Ok(Arc::new(SerializedFileReader::new(file).map_err(reason)?))
+        let properties = ReaderProperties::builder().set_read_bloom_filter(true).build();
+        let options = ReadOptionsBuilder::new().with_reader_properties(properties).build();
+        Ok(Arc::new(SerializedFileReader::new_with_options(file, options).map_err(reason)?))
     }
 
     /// Opens a segment, or the pieces of a journal with at least `rows` rows, newest first.

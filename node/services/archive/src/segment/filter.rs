@@ -4,15 +4,14 @@
 //! name it. A `Group` is a Parquet row group, and its *key* columns hold commonly searched fields.
 
 use super::read::{self, Group, Result};
-use super::{EVENT, FIRST_KEY, GroupWriter, OFFSET, RAW, SegmentInfo, TIME, file_compression};
-use super::{properties, schema, write_bytes, write_column};
+use super::write::{FieldColumn, FilePlan, GroupWriter, Medium, write_integers, write_texts};
+use super::{FIRST_FIELD, FIRST_KEY, OFFSET, SegmentInfo, TIME};
 use domain::Timestamp;
 use erasure::Erasures;
-use parquet::data_type::{Int32Type, Int64Type};
 use parquet::errors::ParquetError;
 use parquet::file::reader::FileReader;
-use parquet::file::writer::SerializedFileWriter;
 use search::KEYS;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The erasures as they apply to one segment.
@@ -23,34 +22,41 @@ pub(crate) struct RowFilter {
 }
 
 impl RowFilter {
-    /// Returns whether an erasure covers a row. It checks the parsed names in the key columns too,
-    /// because the raw text may hold a name in escaped form.
-    pub fn covers(&self, group: &Group<'_>, row: usize) -> Result<bool> {
-        let mut texts = Vec::with_capacity(KEYS.len() + 1);
-        for position in (FIRST_KEY..=RAW).filter(|position| !is_number(*position)) {
-            texts.push(str::from_utf8(group.column(position)?.get(row)).unwrap_or_default());
-        }
-        Ok(self.erasures.covers(texts, group.time(row)?.min(self.arrived)))
-    }
-
     pub fn covered_rows(&self, group: &Group<'_>) -> Result<Vec<usize>> {
-        self.rows(group, true)
+        self.covered_among(group, 0..group.len())
     }
 
-    /// Returns the rows of a group that are covered, or those that are not.
-    fn rows(&self, group: &Group<'_>, are_covered: bool) -> Result<Vec<usize>> {
-        let mut rows = Vec::new();
-        for row in 0..group.len() {
-            if self.covers(group, row)? == are_covered {
-                rows.push(row);
-            }
+    /// Returns those of the ascending `rows` that no erasure covers.
+    pub fn kept_rows(&self, group: &Group<'_>, mut rows: Vec<usize>) -> Result<Vec<usize>> {
+        if !rows.is_empty() {
+            let covered = self.covered_among(group, rows.iter().copied())?;
+            rows.retain(|row| covered.binary_search(row).is_err());
         }
         Ok(rows)
     }
-}
 
-fn is_number(position: usize) -> bool {
-    position.checked_sub(FIRST_KEY).and_then(|at| KEYS.get(at)).is_some_and(|key| key.is_number)
+    /// Checks the parsed fields too, because the raw text may hold a name in escaped form.
+    fn covered_among(
+        &self,
+        group: &Group<'_>,
+        rows: impl Iterator<Item = usize>,
+    ) -> Result<Vec<usize>> {
+        let columns = group.text_columns()?;
+        let mut covered = Vec::new();
+        for row in rows {
+            let raw = group.raw(row)?;
+            let rest = group.rest(row)?;
+            let cells =
+                columns.iter().map(|column| column.get(row)).filter(|cell| !cell.is_empty());
+            let texts = cells.chain([raw.data()]).chain(rest.values().map(String::as_bytes));
+
+            let time = group.time(row)?.min(self.arrived);
+            if self.erasures.covers(texts.map(String::from_utf8_lossy), time) {
+                covered.push(row);
+            }
+        }
+        Ok(covered)
+    }
 }
 
 fn reason(error: ParquetError) -> String {
@@ -63,8 +69,10 @@ pub(crate) fn without_covered(
     file: &dyn FileReader,
     filter: &RowFilter,
 ) -> Result<Option<(SegmentInfo, Vec<u8>)>> {
-    let kept = (0..file.num_row_groups())
-        .map(|index| filter.rows(&Group::open(file, index)?, false))
+    let groups = Group::open_all(file)?;
+    let kept = groups
+        .iter()
+        .map(|group| filter.kept_rows(group, (0..group.len()).collect()))
         .collect::<Result<Vec<_>>>()?;
     let before = read::info(file)?;
     let rows = kept.iter().map(|rows| rows.len() as u64).sum();
@@ -73,25 +81,62 @@ pub(crate) fn without_covered(
     }
 
     let info = SegmentInfo { rows, ..before };
-    let schema = schema().map_err(reason)?;
-    let compression = file_compression().map_err(reason)?;
-    let properties = properties(&info, compression).map_err(reason)?;
-    let mut copy =
-        SerializedFileWriter::new(Vec::new(), schema.into(), properties.into()).map_err(reason)?;
+    let content = select(&groups, &info, &kept)?;
+    Ok(Some((info, content)))
+}
 
-    for (index, rows) in kept.iter().enumerate().filter(|(_, rows)| !rows.is_empty()) {
-        let group = Group::open(file, index)?;
+/// Copies the given rows of each row group to a new segment. Dictionaries, statistics and Bloom
+/// filters are built anew, so nothing of the other rows remains.
+pub(crate) fn select(
+    groups: &[Group<'_>],
+    info: &SegmentInfo,
+    rows: &[Vec<usize>],
+) -> Result<Vec<u8>> {
+    let columns = groups.first().map(Group::chunks).unwrap_or_default();
+    let has_bloom_filter = |position: usize| {
+        groups.iter().any(|group| group.chunks()[position].bloom_filter_offset().is_some())
+    };
+    let describe = |&position: &usize| FieldColumn {
+        name: columns[position].column_descr().name().to_owned(),
+        physical: columns[position].column_type(),
+        has_bloom_filter: has_bloom_filter(position),
+    };
+
+    let used = used_fields(groups, rows)?;
+    let filtered_keys = (0..KEYS.len()).filter(|index| has_bloom_filter(FIRST_KEY + index));
+    let plan = FilePlan {
+        version: read::version(info)?,
+        medium: Medium::Disk,
+        fields: &Vec::from_iter(used.iter().map(describe)),
+        filtered_keys: filtered_keys.map(|index| KEYS[index].column).collect(),
+    };
+
+    let mut copy = plan.create(info).map_err(reason)?;
+    for (group, rows) in groups.iter().zip(rows).filter(|(_, rows)| !rows.is_empty()) {
         let mut writer = copy.next_row_group().map_err(reason)?;
-        for position in 0..=EVENT {
-            copy_column(&group, position, rows, &mut writer)?;
+        for position in (0..columns.len().min(FIRST_FIELD)).chain(used.iter().copied()) {
+            copy_column(group, position, rows, &mut writer)?;
         }
         writer.close().map_err(reason)?;
     }
-    Ok(Some((info, copy.into_inner().map_err(reason)?)))
+    copy.into_inner().map_err(reason)
 }
 
-/// Copies `rows` of the column at `position`. A `Group` returns numeric key columns as text, so
-/// those are parsed again.
+/// Returns the positions of the field columns that have a value in `rows`. A copy must omit the
+/// others, because even a column's name is text from a log.
+fn used_fields(groups: &[Group<'_>], rows: &[Vec<usize>]) -> Result<BTreeSet<usize>> {
+    let mut used = BTreeSet::new();
+    for (group, rows) in groups.iter().zip(rows).filter(|(_, rows)| !rows.is_empty()) {
+        for position in FIRST_FIELD..group.chunks().len() {
+            let column = group.column(position)?;
+            if rows.iter().any(|row| !column.get(*row).is_empty()) {
+                used.insert(position);
+            }
+        }
+    }
+    Ok(used)
+}
+
 fn copy_column(
     group: &Group<'_>,
     position: usize,
@@ -100,17 +145,9 @@ fn copy_column(
 ) -> Result<()> {
     if matches!(position, TIME | OFFSET) {
         let values = if position == TIME { group.times()? } else { group.offsets()? };
-        return write_column::<Int64Type>(writer, rows.iter().map(|row| Some(values[*row])))
-            .map_err(reason);
+        return write_integers(writer, rows.iter().map(|row| values[*row])).map_err(reason);
     }
 
     let column = group.column(position)?;
-    let values = rows.iter().map(|row| column.get(*row));
-    let number = |text| str::from_utf8(text).ok()?.parse().ok();
-    let written = if is_number(position) {
-        write_column::<Int32Type>(writer, values.map(number))
-    } else {
-        write_bytes(writer, values)
-    };
-    written.map_err(reason)
+    write_texts(writer, rows.iter().map(|row| column.get(*row))).map_err(reason)
 }

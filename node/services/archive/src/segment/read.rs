@@ -1,26 +1,25 @@
 //! Reads the columns of a row group when they are first needed.
 
-use super::{EVENT, FIRST_KEY, FORMAT_VERSION, INFO_KEY, OFFSET, RAW, SCHEMA, SITE, SOURCE, TIME};
-use super::{SegmentInfo, schema};
+use super::column::{Column, Cursor};
+use super::write::fixed_columns;
+use super::{
+    EVENT, FIRST_FIELD, FIRST_KEY, INFO_KEY, OFFSET, RAW, REST, SCHEMA, SHAPE, SITE, SOURCE,
+};
+use super::{SegmentInfo, TIME, Version};
 use domain::Timestamp;
+use parquet::basic::Type as PhysicalType;
 use parquet::column::reader::ColumnReader;
 use parquet::data_type::ByteArray;
 use parquet::errors::ParquetError;
+use parquet::file::metadata::ColumnChunkMetaData;
 use parquet::file::reader::{FileReader, RowGroupReader};
 use parquet::file::statistics::Statistics;
 use search::{StoredRow, TimeRange};
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
-/// The slots of the table that recognizes repeated values.
-const CACHE_SLOTS: usize = 1 << CACHE_BITS;
-const CACHE_BITS: usize = 13;
-
-#[derive(Clone, Copy, Default)]
-struct CacheSlot {
-    identity: usize,
-    /// The index in [`Column::values`], or 0 if the slot is unused.
-    index: u32,
-}
+const NEWER_RELEASE: &str = "it was written by a newer release";
 
 /// The reason why a segment cannot be read.
 pub(crate) type Result<T> = std::result::Result<T, String>;
@@ -37,57 +36,24 @@ pub(crate) fn info(file: &dyn FileReader) -> Result<SegmentInfo> {
     let info: SegmentInfo = serde_json::from_str(json.ok_or("it is not a segment of Watchfire")?)
         .map_err(|error| error.to_string())?;
 
-    let has_columns = metadata.schema().get_fields() == schema().map_err(reason)?.get_fields();
-    if info.version != FORMAT_VERSION || !has_columns {
-        return Err("it was written by a newer release".into());
+    let fixed = fixed_columns(version(&info)?).map_err(reason)?;
+    if !metadata.schema().get_fields().starts_with(&fixed) {
+        return Err(NEWER_RELEASE.into());
     }
     Ok(info)
 }
 
-/// A column as a table of values, so that work on a repeated value is done once.
-pub(crate) struct Column {
-    /// The first value is empty, and stands for null. The others need not be distinct.
-    pub values: Vec<ByteArray>,
-    /// Each row's index in `values`.
-    pub rows: Vec<u32>,
+pub(super) fn version(info: &SegmentInfo) -> Result<Version> {
+    Version::from_number(info.version).ok_or_else(|| NEWER_RELEASE.into())
 }
 
-impl Column {
-    pub fn get(&self, row: usize) -> &[u8] {
-        self.values[self.rows[row] as usize].data()
-    }
-
-    /// Builds a column from Parquet's definition `levels`, one per row and 0 for a null, and the
-    /// values that are `present` in the other rows. `identity` must be equal only for equal values.
-    fn new<T>(
-        levels: &[i16],
-        present: Vec<T>,
-        identity: impl Fn(&T) -> usize,
-        convert: impl Fn(T) -> ByteArray,
-    ) -> Self {
-        let mut values = vec![Vec::new().into()];
-        let mut cache = vec![CacheSlot::default(); CACHE_SLOTS];
-        let mut indices = present.into_iter().map(|value| {
-            let identity = identity(&value);
-            // Higher bits are folded into the slot number. A collision only stores a value twice.
-            let slot = &mut cache[(identity ^ (identity >> CACHE_BITS)) % CACHE_SLOTS];
-            if slot.index == 0 || slot.identity != identity {
-                *slot = CacheSlot { identity, index: values.len() as u32 };
-                values.push(convert(value));
-            }
-            slot.index
-        });
-
-        let index = |level: &i16| if *level > 0 { indices.next().unwrap_or(0) } else { 0 };
-        let rows = levels.iter().map(index).collect();
-        Self { values, rows }
-    }
-}
-
-/// One row group.
+/// One row group. Records are decompressed page by page, so call [`Self::raw`], [`Self::event`] and
+/// [`Self::row`] with ascending rows.
 pub(crate) struct Group<'a> {
     reader: Box<dyn RowGroupReader + 'a>,
-    columns: [OnceCell<Result<Column>>; EVENT + 1],
+    columns: Vec<OnceCell<Result<Column>>>,
+    raw: RefCell<Option<Cursor>>,
+    event: RefCell<Option<Cursor>>,
     times: OnceCell<Result<Vec<i64>>>,
     offsets: OnceCell<Result<Vec<i64>>>,
 }
@@ -96,11 +62,22 @@ impl<'a> Group<'a> {
     pub fn open(file: &'a dyn FileReader, index: usize) -> Result<Self> {
         let reader = file.get_row_group(index).map_err(reason)?;
         Ok(Self {
+            columns: (0..reader.num_columns()).map(|_| OnceCell::new()).collect(),
             reader,
-            columns: Default::default(),
+            raw: RefCell::default(),
+            event: RefCell::default(),
             times: OnceCell::new(),
             offsets: OnceCell::new(),
         })
+    }
+
+    pub fn open_all(file: &'a dyn FileReader) -> Result<Vec<Self>> {
+        (0..file.num_row_groups()).map(|index| Self::open(file, index)).collect()
+    }
+
+    /// Returns the descriptions of the columns.
+    pub(super) fn chunks(&self) -> &[ColumnChunkMetaData] {
+        self.reader.metadata().columns()
     }
 
     pub fn len(&self) -> usize {
@@ -109,18 +86,77 @@ impl<'a> Group<'a> {
 
     /// Returns the times that the rows cover, or all times if the file has no statistics for them.
     pub fn span(&self) -> TimeRange {
-        let Some(Statistics::Int64(times)) = self.reader.metadata().column(TIME).statistics()
-        else {
-            return TimeRange::ALL;
-        };
-        let bounds = times.min_opt().zip(times.max_opt());
-        bounds.map_or(TimeRange::ALL, |(from, to)| TimeRange {
-            from: Timestamp::from_micros(*from),
-            to: Timestamp::from_micros(*to),
+        self.integer_bounds(TIME).map_or(TimeRange::ALL, |times| TimeRange {
+            from: Timestamp::from_micros(*times.start()),
+            to: Timestamp::from_micros(*times.end()),
         })
     }
 
-    /// Returns the times in microseconds, which ascend.
+    /// Returns the least and the greatest value of a column of integers, from its statistics.
+    pub fn integer_bounds(&self, position: usize) -> Option<RangeInclusive<i64>> {
+        match self.reader.metadata().column(position).statistics()? {
+            Statistics::Int64(values) => Some(*values.min_opt()?..=*values.max_opt()?),
+            Statistics::Int32(values) => {
+                Some(i64::from(*values.min_opt()?)..=i64::from(*values.max_opt()?))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns `false` if a column's Bloom filter shows that it lacks a lowercase `text`. Such a
+    /// column has no capital letters, so it lacks the text in any case.
+    pub fn may_contain(&self, position: usize, text: &str) -> bool {
+        self.reader.get_column_bloom_filter(position).is_none_or(|filter| filter.check(text))
+    }
+
+    /// Returns the position of a field's column, if the segment has one.
+    pub fn field_position(&self, name: &str) -> Option<usize> {
+        let columns = self.reader.metadata().schema_descr().columns();
+        (FIRST_FIELD..columns.len())
+            .find(|position| columns[*position].name().eq_ignore_ascii_case(name))
+    }
+
+    /// Returns the key and field columns that hold text.
+    pub fn text_columns(&self) -> Result<Vec<&Column>> {
+        let chunks = self.chunks();
+        (FIRST_KEY..RAW)
+            .chain(FIRST_FIELD..chunks.len())
+            .filter(|position| chunks[*position].column_type() == PhysicalType::BYTE_ARRAY)
+            .map(|position| self.column(position))
+            .collect()
+    }
+
+    /// Returns each row's encoded [`search::Shape`], or `None` in version 1.
+    pub fn shapes(&self) -> Result<Option<&Column>> {
+        (SHAPE < self.columns.len()).then(|| self.column(SHAPE)).transpose()
+    }
+
+    /// Returns the rare fields of a row.
+    pub fn rest(&self, row: usize) -> Result<BTreeMap<&str, String>> {
+        let json = if REST < self.columns.len() { self.column(REST)?.get(row) } else { &[] };
+        if json.is_empty() {
+            return Ok(BTreeMap::new());
+        }
+        serde_json::from_slice(json).map_err(|error| error.to_string())
+    }
+
+    pub fn raw(&self, row: usize) -> Result<ByteArray> {
+        self.seek(&mut self.raw.borrow_mut(), RAW, row)
+    }
+
+    pub fn event(&self, row: usize) -> Result<ByteArray> {
+        self.seek(&mut self.event.borrow_mut(), EVENT, row)
+    }
+
+    fn seek(&self, cursor: &mut Option<Cursor>, position: usize, row: usize) -> Result<ByteArray> {
+        let cursor = match cursor {
+            Some(cursor) if !cursor.has_passed(row) => cursor,
+            _ => cursor.insert(Cursor::new(&*self.reader, position).map_err(reason)?),
+        };
+        cursor.advance_to(row).map_err(reason)
+    }
+
+    /// Returns the times in microseconds.
     pub fn times(&self) -> Result<&[i64]> {
         self.times.get_or_init(|| self.read_integers(TIME)).as_deref().map_err(Clone::clone)
     }
@@ -136,33 +172,9 @@ impl<'a> Group<'a> {
     }
 
     pub fn column(&self, position: usize) -> Result<&Column> {
-        let column = self.columns[position].get_or_init(|| self.read_column(position));
+        let column = self.columns[position]
+            .get_or_init(|| Column::read(&*self.reader, position).map_err(reason));
         column.as_ref().map_err(Clone::clone)
-    }
-
-    fn read_column(&self, position: usize) -> Result<Column> {
-        let rows = self.len();
-        let mut levels = Vec::with_capacity(rows);
-
-        let column = match self.reader.get_column_reader(position).map_err(reason)? {
-            ColumnReader::ByteArrayColumnReader(mut reader) => {
-                let mut values = Vec::with_capacity(rows);
-                reader.read_records(rows, Some(&mut levels), None, &mut values).map_err(reason)?;
-                // The occurrences of a dictionary's entry share its bytes, so their address
-                // identifies the value without a comparison.
-                Column::new(&levels, values, |value| value.data().as_ptr().addr(), |value| value)
-            }
-            ColumnReader::Int32ColumnReader(mut reader) => {
-                let mut values = Vec::with_capacity(rows);
-                reader.read_records(rows, Some(&mut levels), None, &mut values).map_err(reason)?;
-                let to_text = |number: i32| number.to_string().into_bytes().into();
-                Column::new(&levels, values, |number| *number as usize, to_text)
-            }
-            _ => return Err("a column has the wrong type".to_owned()),
-        };
-
-        self.check_length(column.rows.len())?;
-        Ok(column)
     }
 
     fn read_integers(&self, position: usize) -> Result<Vec<i64>> {
@@ -171,12 +183,7 @@ impl<'a> Group<'a> {
         if let ColumnReader::Int64ColumnReader(mut reader) = reader {
             reader.read_records(self.len(), None, None, &mut values).map_err(reason)?;
         }
-        self.check_length(values.len())?;
-        Ok(values)
-    }
-
-    fn check_length(&self, rows: usize) -> Result<()> {
-        if rows == self.len() { Ok(()) } else { Err("a column is too short".into()) }
+        if values.len() == self.len() { Ok(values) } else { Err("a column is too short".into()) }
     }
 
     pub fn time(&self, row: usize) -> Result<Timestamp> {
@@ -191,9 +198,9 @@ impl<'a> Group<'a> {
             site: text(SITE)?.into(),
             source: text(SOURCE)?.into(),
             offset: self.offsets()?[row].cast_unsigned(),
-            raw: text(RAW)?.into(),
+            raw: String::from_utf8_lossy(self.raw(row)?.data()).into(),
             schema: text(SCHEMA)?.into(),
-            event: self.column(EVENT)?.get(row).to_vec(),
+            event: self.event(row)?.data().to_vec(),
         })
     }
 }

@@ -8,13 +8,13 @@
 //! is a log such as CSV, whose rows need its header line. A parser may *mask* sensitive fields.
 
 use super::read::{self, Group, Result};
-use super::{CLASS_KEY, PRODUCT_KEY, Record, SegmentInfo, file_compression, write_records};
+use super::{CLASS_KEY, Medium, PRODUCT_KEY, Record, SegmentInfo, Version, write_records};
 use crate::frame::UTC_OFFSET;
 use domain::event::Value;
 use domain::{Event, SourceId, Text, Timestamp};
 use parquet::file::reader::FileReader;
 use parsers::{Decoder, DecoderOptions, Parsers};
-use search::{KEYS, Restorer, Row, StoredRow, TimeRange, UNPARSED};
+use search::{FieldEncoder, KEYS, Restorer, Row, StoredRow, TimeRange, UNPARSED};
 use std::collections::BTreeMap;
 
 /// The decoders that remember a source's table header.
@@ -28,6 +28,8 @@ const MAX_HEADER_OFFSET: u64 = 512;
 struct KeyedRow {
     row: StoredRow,
     keys: [Text; KEYS.len()],
+    /// Empty until the row is written.
+    fields: FieldEncoder,
 }
 
 impl KeyedRow {
@@ -36,7 +38,7 @@ impl KeyedRow {
         for (index, key) in keys.iter_mut().enumerate() {
             *key = Text::from_utf8_lossy(group.key(index)?.get(at));
         }
-        Ok(Self { row: group.row(at)?, keys })
+        Ok(Self { row: group.row(at)?, keys, fields: FieldEncoder::default() })
     }
 
     /// `raw` is the record as the parser has masked it.
@@ -51,7 +53,14 @@ impl KeyedRow {
     fn record(&self) -> Record<'_> {
         let StoredRow { time, site, source, offset, raw, schema, event } = &self.row;
         let row = Row { time: *time, offset: *offset, keys: self.keys.clone(), raw, event };
-        Record { site, source, schema, row }
+        Record {
+            site,
+            source,
+            schema,
+            row,
+            shape: self.fields.shape(),
+            values: self.fields.values(),
+        }
     }
 }
 
@@ -76,10 +85,17 @@ pub(crate) fn with_parsers(
     let mut replacements = BTreeMap::new();
     for index in 0..file.num_row_groups() {
         let group = Group::open(file, index)?;
+        let mut unknown = Vec::new();
         for at in 0..group.len() {
-            if is_unknown(&group, at)?
-                && let Some(rows) = late.parse_row(KeyedRow::read(&group, at)?)
-            {
+            if is_unknown(&group, at)? {
+                unknown.push((at, KeyedRow::read(&group, at)?));
+            }
+        }
+
+        // A table's header must be read before its rows.
+        unknown.sort_by_key(|(_, stored)| (stored.row.time, stored.row.offset));
+        for (at, stored) in unknown {
+            if let Some(rows) = late.parse_row(stored) {
                 replacements.insert((index, at), rows);
             }
         }
@@ -99,10 +115,18 @@ pub(crate) fn with_parsers(
         }
     }
 
+    // The columns are built from the new events, so they keep nothing that a parser has masked.
+    let version = read::version(&info)?;
+    if version == Version::V2 {
+        let mut restorer = Restorer::default();
+        for stored in &mut rows {
+            stored.fields.encode(&restorer.restore_row(&stored.row));
+        }
+    }
+
     let records: Vec<Record<'_>> = rows.iter().map(KeyedRow::record).collect();
     let times = records.iter().map(|record| TimeRange::at(record.row.time)).reduce(TimeRange::hull);
-    let compression = file_compression().map_err(|error| error.to_string())?;
-    let written = write_records(SegmentInfo { times, ..info }, &records, compression);
+    let written = write_records(SegmentInfo { times, ..info }, &records, version, Medium::Disk);
     written.map(Some).map_err(|error| error.to_string())
 }
 

@@ -1,0 +1,303 @@
+//! Reads one field of a query from the columns of a row group, without parsing any record.
+//!
+//! Unless the field has a key column, each row's *shape* says where its value is. `Image`, for
+//! example, is in the column `NewProcessName` for some Windows events, and absent from others.
+
+use crate::segment::FIRST_KEY;
+use crate::segment::column::Column;
+use crate::segment::read::{Group, Result};
+use detection::rules::EventValue;
+use search::{IRREGULAR, KEYS, Location, Predicate, Shape, ValueKind};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, HashMap};
+
+/// The encoded size of the shapes that a thread keeps decoded. That is about a thousand of them.
+const MAX_CACHED_BYTES: usize = 512 << 10;
+
+// The indexes of the cells with which every `Cells::table` begins.
+const UNKNOWN: u32 = 0;
+const ABSENT: u32 = 1;
+const NULL: u32 = 2;
+const UNREAD: u32 = 3;
+
+/// The knowledge that the columns have of a field in one row.
+pub(super) enum Cell<'g> {
+    /// Only the parsed event can tell.
+    Unknown,
+    Absent,
+    /// A value that was not read, because it is not needed or cannot match the predicate.
+    Unread,
+    Value {
+        kind: ValueKind,
+        text: Cow<'g, [u8]>,
+    },
+}
+
+impl Cell<'_> {
+    pub const fn is_known(&self) -> bool {
+        !matches!(self, Self::Unknown)
+    }
+
+    pub fn value(&self) -> Option<EventValue<'_>> {
+        if let Self::Value { kind, text } = self { kind.value(text) } else { None }
+    }
+
+    fn matches(&self, predicate: &Predicate) -> Option<bool> {
+        Some(match self {
+            Self::Unknown => return None,
+            Self::Unread => false,
+            Self::Absent => predicate.matches_value(None),
+            Self::Value { kind: ValueKind::Text, text } => predicate.matches_text(text),
+            Self::Value { kind, text } => predicate.matches_value(Some(kind.value(text)?)),
+        })
+    }
+}
+
+/// One field in all rows of a group.
+pub(super) struct Cells<'g> {
+    pub table: Vec<Cell<'g>>,
+    /// Each row's index in `table`.
+    pub rows: Vec<u32>,
+}
+
+impl<'g> Cells<'g> {
+    pub fn get(&self, row: usize) -> &Cell<'g> {
+        &self.table[self.rows[row] as usize]
+    }
+}
+
+/// Reads fields, and remembers the shapes that it has met.
+#[derive(Default)]
+pub(super) struct FieldReader {
+    shapes: HashMap<Vec<u8>, Option<Shape>>,
+    shape_bytes: usize,
+}
+
+impl FieldReader {
+    /// Reads a field in `rows`. The group's other rows are unknown.
+    pub fn read<'g>(
+        &mut self,
+        group: &'g Group<'g>,
+        rows: &[usize],
+        field: &str,
+    ) -> Result<Cells<'g>> {
+        self.fill(CellsBuilder::new(group, Purpose::Values), rows, field)
+    }
+
+    /// Finds out which of `rows` have a field, from their shapes alone.
+    pub fn presence<'g>(
+        &mut self,
+        group: &'g Group<'g>,
+        rows: &[usize],
+        field: &str,
+    ) -> Result<Cells<'g>> {
+        self.fill(CellsBuilder::new(group, Purpose::Presence), rows, field)
+    }
+
+    /// Evaluates a predicate once for each value in `rows`. Returns the results for all rows of the
+    /// group, with `None` where they are unknown.
+    pub fn evaluate(
+        &mut self,
+        group: &Group<'_>,
+        rows: &[usize],
+        predicate: &Predicate,
+        check_deadline: impl Fn() -> super::Result<()>,
+    ) -> super::Result<Vec<Option<bool>>> {
+        let cells =
+            self.fill(CellsBuilder::new(group, Purpose::Test(predicate)), rows, &predicate.field)?;
+        let mut is_used = vec![false; cells.table.len()];
+        for index in &cells.rows {
+            is_used[*index as usize] = true;
+        }
+
+        let mut results = vec![None; cells.table.len()];
+        for (index, cell) in cells.table.iter().enumerate().filter(|(index, _)| is_used[*index]) {
+            check_deadline()?;
+            results[index] = cell.matches(predicate);
+        }
+        Ok(cells.rows.iter().map(|index| results[*index as usize]).collect())
+    }
+
+    fn fill<'g>(
+        &mut self,
+        mut builder: CellsBuilder<'g>,
+        rows: &[usize],
+        field: &str,
+    ) -> Result<Cells<'g>> {
+        if let Some(index) = KEYS.iter().position(|key| key.field == field) {
+            builder.add(rows, Location::Key(index))?;
+        } else if let Some(shapes) = builder.group.shapes()? {
+            // The rows of one shape are adjacent.
+            for run in rows.chunk_by(|a, b| shapes.rows[*a] == shapes.rows[*b]) {
+                if let Some(shape) = self.shape(shapes.get(run[0])) {
+                    builder.add(run, shape.locate(field))?;
+                }
+            }
+        }
+        Ok(builder.cells)
+    }
+
+    fn shape(&mut self, encoded: &[u8]) -> Option<&Shape> {
+        if !self.shapes.contains_key(encoded) {
+            if self.shape_bytes > MAX_CACHED_BYTES {
+                *self = Self::default();
+            }
+            self.shape_bytes += encoded.len();
+            self.shapes.insert(encoded.to_vec(), Shape::decode(encoded));
+        }
+        self.shapes.get(encoded)?.as_ref()
+    }
+}
+
+/// A column, as far as it holds values of one kind.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Source {
+    position: usize,
+    kind: ValueKind,
+    /// In a key column, null means absent and a value may be [`IRREGULAR`]. In any other, null is
+    /// an empty text.
+    is_key: bool,
+}
+
+impl Source {
+    fn cells(self, column: &Column) -> impl Iterator<Item = Cell<'_>> {
+        column.values.iter().map(move |value| match value.data() {
+            [] if self.is_key => Cell::Absent,
+            text if self.is_key && text == IRREGULAR.as_bytes() => Cell::Unknown,
+            text => Cell::Value { kind: self.kind, text: text.into() },
+        })
+    }
+
+    /// Returns whether the statistics or the Bloom filter show that no value matches.
+    fn rules_out(self, group: &Group<'_>, predicate: &Predicate) -> bool {
+        match self.kind {
+            ValueKind::Integer => group.integer_bounds(self.position).is_some_and(|bounds| {
+                let may_be_irregular = self.is_key && *bounds.start() < 0;
+                !may_be_irregular && !predicate.may_match_within(bounds)
+            }),
+            ValueKind::Text => predicate.only_text().is_some_and(|text| {
+                let may_be_irregular = self.is_key && group.may_contain(self.position, IRREGULAR);
+                !may_be_irregular && !group.may_contain(self.position, text)
+            }),
+            _ => false,
+        }
+    }
+}
+
+/// The use of a field's cells, which may make it unnecessary to read the values.
+#[derive(Clone, Copy)]
+enum Purpose<'a> {
+    Values,
+    Presence,
+    Test(&'a Predicate),
+}
+
+struct CellsBuilder<'g> {
+    group: &'g Group<'g>,
+    purpose: Purpose<'g>,
+    cells: Cells<'g>,
+    /// The index in the table at which the values of each source begin.
+    starts: BTreeMap<Source, u32>,
+}
+
+impl<'g> CellsBuilder<'g> {
+    fn new(group: &'g Group<'g>, purpose: Purpose<'g>) -> Self {
+        let null = Cell::Value { kind: ValueKind::Null, text: Cow::default() };
+        let table = vec![Cell::Unknown, Cell::Absent, null, Cell::Unread];
+        let cells = Cells { table, rows: vec![UNKNOWN; group.len()] };
+        Self { group, purpose, cells, starts: BTreeMap::new() }
+    }
+
+    fn add(&mut self, rows: &[usize], location: Location<'_>) -> Result<()> {
+        match location {
+            Location::Unknown => {}
+            Location::Absent => self.set(rows, |_| ABSENT),
+            Location::Null => self.set(rows, |_| NULL),
+            _ if matches!(self.purpose, Purpose::Presence) => self.set(rows, |_| UNREAD),
+            Location::Key(index) => {
+                let kind = if KEYS[index].is_number { ValueKind::Integer } else { ValueKind::Text };
+                self.add_column(rows, Source { position: FIRST_KEY + index, kind, is_key: true })?;
+            }
+            Location::Stored { column, kind } => match self.group.field_position(column) {
+                Some(position) => {
+                    self.add_column(rows, Source { position, kind, is_key: false })?
+                }
+                None => self.add_rare(rows, column, kind)?,
+            },
+        }
+        Ok(())
+    }
+
+    fn set(&mut self, rows: &[usize], index_of: impl Fn(usize) -> u32) {
+        for &row in rows {
+            self.cells.rows[row] = index_of(row);
+        }
+    }
+
+    fn add_column(&mut self, rows: &[usize], source: Source) -> Result<()> {
+        if let Purpose::Test(predicate) = self.purpose
+            && source.rules_out(self.group, predicate)
+        {
+            self.set(rows, |_| UNREAD);
+            return Ok(());
+        }
+
+        let column = self.group.column(source.position)?;
+        let start = *self.starts.entry(source).or_insert_with(|| {
+            let start = self.cells.table.len() as u32;
+            self.cells.table.extend(source.cells(column));
+            start
+        });
+        self.set(rows, |row| start + column.rows[row]);
+        Ok(())
+    }
+
+    fn add_rare(&mut self, rows: &[usize], column: &str, kind: ValueKind) -> Result<()> {
+        for &row in rows {
+            let mut rest = self.group.rest(row)?.into_iter();
+            // Identifiers are not stored at all, and stay unknown.
+            let Some((_, text)) = rest.find(|(name, _)| name.eq_ignore_ascii_case(column)) else {
+                break;
+            };
+            self.cells.rows[row] = self.cells.table.len() as u32;
+            self.cells.table.push(Cell::Value { kind, text: text.into_bytes().into() });
+        }
+        Ok(())
+    }
+}
+
+/// The number of rows with the same values, and the last of those rows.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Occurrences {
+    pub row: usize,
+    pub count: u64,
+}
+
+/// Returns one row and the count for each combination of values.
+pub(super) fn count_values(fields: &[Cells<'_>], rows: &[usize]) -> Vec<Occurrences> {
+    let Some((first, others)) = fields.split_first() else {
+        return Vec::from_iter(
+            rows.last().map(|&row| Occurrences { row, count: rows.len() as u64 }),
+        );
+    };
+
+    // Each row has the number of its combination, and each further field splits those.
+    let mut numbers: Vec<u32> = rows.iter().map(|row| first.rows[*row]).collect();
+    let mut combinations = first.table.len();
+    for cells in others {
+        let mut split = HashMap::new();
+        for (number, row) in numbers.iter_mut().zip(rows) {
+            let next = split.len() as u32;
+            *number = *split.entry((*number, cells.rows[*row])).or_insert(next);
+        }
+        combinations = split.len();
+    }
+
+    let mut counts = vec![Occurrences::default(); combinations];
+    for (&number, &row) in numbers.iter().zip(rows) {
+        let occurrences = &mut counts[number as usize];
+        *occurrences = Occurrences { row, count: occurrences.count + 1 };
+    }
+    counts.retain(|occurrences| occurrences.count > 0);
+    counts
+}

@@ -1,0 +1,75 @@
+//! Keeps the *census* for rows that columns have decided. It records which of a query's fields the
+//! examined events have, and collects names to suggest in place of an absent one.
+
+use super::cells::Cell;
+use super::{Result, Scanner};
+use crate::segment::read::Group;
+use domain::entity::hash_bytes;
+use search::KEYS;
+use std::collections::BTreeMap;
+
+/// The records of one shape that are parsed for their names. They differ only in empty values and
+/// in the members of lists.
+const SAMPLES_PER_SHAPE: usize = 16;
+
+/// The shapes that are sampled for one absent field.
+const MAX_SAMPLED_SHAPES: usize = 1_024;
+
+/// The number of parsed records, by the absent field and then by the hash of their shape.
+pub(super) type Samples = BTreeMap<String, BTreeMap<u64, usize>>;
+
+/// Returns whether a row counts as examined. It may have to read the raw record.
+type IsExamined<'a> = &'a dyn Fn(usize) -> Result<bool>;
+
+impl Scanner<'_> {
+    /// Looks for a field in the examined ones of `rows`, as if they had all been parsed.
+    pub(super) fn observe(
+        &mut self,
+        group: &Group<'_>,
+        rows: &[usize],
+        field: &String,
+        is_examined: IsExamined<'_>,
+    ) -> Result<()> {
+        if self.found.extension.census.has_seen(field) || KEYS.iter().any(|key| key.field == field)
+        {
+            return Ok(());
+        }
+        // Without shapes, every examined row has been parsed.
+        let Some(shapes) = group.shapes()? else { return Ok(()) };
+
+        let cells = self.fields.presence(group, rows, field)?;
+        for &row in rows {
+            match cells.get(row) {
+                Cell::Absent => continue,
+                _ if !is_examined(row)? => continue,
+                Cell::Unknown => self.observe_event(group, row, field)?,
+                _ => self.found.extension.census.mark_seen(field),
+            }
+            if self.found.extension.census.has_seen(field) {
+                return Ok(());
+            }
+        }
+
+        let mut samples = self.samples.remove(field).unwrap_or_default();
+        for run in rows.chunk_by(|a, b| shapes.rows[*a] == shapes.rows[*b]) {
+            let shape = hash_bytes(shapes.get(run[0]));
+            for &row in run {
+                if samples.len() >= MAX_SAMPLED_SHAPES
+                    || samples.get(&shape) >= Some(&SAMPLES_PER_SHAPE)
+                {
+                    break;
+                }
+                if is_examined(row)? {
+                    self.observe_event(group, row, field)?;
+                    *samples.entry(shape).or_default() += 1;
+                }
+            }
+        }
+        self.samples.insert(field.clone(), samples);
+        Ok(())
+    }
+
+    fn observe_event(&mut self, group: &Group<'_>, row: usize, field: &String) -> Result<()> {
+        self.with_event(group, row, |view, found| found.extension.census.observe(view, [field]))
+    }
+}

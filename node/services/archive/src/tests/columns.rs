@@ -1,0 +1,360 @@
+//! Compares searches on columns with the rule engine's results on parsed events.
+
+use super::{NOW, encode_as, open, rows, sample_logs};
+use crate::adapters::files::SEGMENT;
+use crate::catalog::Catalog;
+use crate::frame::{JournalKind, Version};
+use crate::scan::{Scanner, Selector};
+use crate::segment::{RAW, SegmentInfo};
+use detection::rules::{EventView, RuleSet, TypedField, WindowValues};
+use domain::Event;
+use domain::entropy::Rng;
+use erasure::{Erasures, Subject};
+use parquet::basic::Type;
+use search::{
+    Collector, Filter, Restorer, Search, SearchRequest, SearchResponse, StoredRow, field_text,
+    quote,
+};
+use serde_json::{Value, json};
+use std::sync::{Arc, LazyLock};
+
+static RULES: LazyLock<RuleSet> = LazyLock::new(|| RuleSet::load_only(&[]).0);
+
+/// Aliases, and names that columns cannot answer or that no event has.
+const SPECIAL_FIELDS: &str = "Image User ScriptBlockText ThreatName id.orig_h id.resp_p event_type \
+    username message rcode ts time cs-uri-stem src_internal summary asset.user.owner \
+    logged.asset.user.owner source.geo.city_name nonesuch";
+
+/// One log in one sealed segment.
+struct Sealed {
+    catalog: Catalog,
+    id: String,
+    _dir: tempfile::TempDir,
+}
+
+impl Sealed {
+    fn new(version: Version, log: &[u8]) -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let catalog = open(dir.path());
+        let (frames, _) = encode_as(version, log, false);
+        catalog.append(&frames, JournalKind::Analyzed, NOW).unwrap();
+        catalog.close_journals();
+        assert_eq!(catalog.seal_next(), Ok(true));
+        let SegmentInfo { id, .. } = catalog.first(|_| true).unwrap();
+        Self { catalog, id, _dir: dir }
+    }
+
+    fn search(&self, query: &str) -> crate::scan::Result<SearchResponse> {
+        let search = plan(query).unwrap();
+        let selector = Selector::Filter(Filter::compile(&search.query).unwrap());
+        let mut scanner = Scanner::new(&selector, &search.goal, &RULES, &|| false);
+        let erased = self.catalog.row_filter(&self.id);
+        scanner.scan(&*self.catalog.open(&self.id)?, None, erased.as_ref())?;
+        Ok(search.respond(scanner.found, Vec::new(), &|_| ()))
+    }
+
+    fn count(&self, filter: &str) -> Option<u64> {
+        let response = self.search(&format!("{filter} | count")).ok()?;
+        json!(response)["matched"].as_u64()
+    }
+
+    fn columns(&self) -> Vec<(String, Type)> {
+        let file = self.catalog.open(&self.id).unwrap();
+        let columns = file.metadata().file_metadata().schema_descr().columns().iter();
+        columns.map(|column| (column.name().to_owned(), column.physical_type())).collect()
+    }
+
+    fn content(&self) -> Vec<u8> {
+        self.catalog.dir.read(&self.id, SEGMENT).unwrap()
+    }
+
+    fn mentions(&self, text: &str) -> bool {
+        String::from_utf8_lossy(&self.content()).contains(text)
+    }
+
+    /// Overwrites a column's pages, so that a search fails if it reads them.
+    fn destroy(&self, column: &str) {
+        let position = self.columns().iter().position(|(name, _)| name == column).unwrap();
+        let file = self.catalog.open(&self.id).unwrap();
+        let (start, length) = file.metadata().row_group(0).column(position).byte_range();
+        let mut content = self.content();
+        content[start as usize..][..length as usize].fill(0);
+        self.catalog.dir.write(&self.id, SEGMENT, &content).unwrap();
+    }
+}
+
+fn plan(query: &str) -> Option<Search> {
+    let request = SearchRequest {
+        query: query.into(),
+        limit: Some(3),
+        all_fields: true,
+        ..Default::default()
+    };
+    Search::new(&request, NOW).ok()
+}
+
+fn json_log(records: impl Iterator<Item = Value>) -> String {
+    let line = |mut record: Value| {
+        record["time"] = "2026-01-05T08:00:00Z".into();
+        format!("{record}\n")
+    };
+    records.map(line).collect()
+}
+
+struct Parsed {
+    row: StoredRow,
+    event: Event,
+}
+
+/// Evaluates a query on every event, as a search of files does.
+fn search_events(search: &Search, events: &[Parsed]) -> SearchResponse {
+    let mut found = Collector::default();
+    let windows = WindowValues::default();
+    for Parsed { row, event } in events {
+        let view = EventView::new(event, &windows, row.raw.as_bytes());
+        found.searched += 1;
+        if search.filter.needs_event_fields(&view) {
+            found.extension.census.observe(&view, search.filter.event_fields());
+        }
+        if search.filter.matches(&view) {
+            found.add_match(&search.goal, &view, &row.source, || row.clone());
+        }
+    }
+    search.respond(found, Vec::new(), &|_| ())
+}
+
+/// Makes random queries from the names and values in a log.
+struct Queries<'a> {
+    rng: Rng,
+    events: &'a [Parsed],
+    lister: Search,
+}
+
+impl Queries<'_> {
+    fn pick<'t, T>(&mut self, items: &'t [T]) -> &'t T {
+        &items[self.rng.below(items.len())]
+    }
+
+    fn field(&mut self, Parsed { row, .. }: &Parsed) -> String {
+        let listed =
+            self.lister.present([row.clone()].into_iter(), &mut Default::default(), &|_| ());
+        let name = *self.pick(&Vec::from_iter(listed.events[0].all_fields.keys()));
+        match self.rng.below(8) {
+            0 => name.to_lowercase(),
+            1 => name.split('.').next().unwrap().to_owned(),
+            2 => (*self.pick(&Vec::from_iter(SPECIAL_FIELDS.split(' ')))).to_owned(),
+            _ => name.clone(),
+        }
+    }
+
+    fn filter(&mut self, depth: usize) -> String {
+        let parsed = self.pick(self.events);
+        let field = self.field(parsed);
+        let windows = WindowValues::default();
+        let value = field_text(&EventView::new(&parsed.event, &windows, &[]), &field);
+        let word = value.split(|c: char| !c.is_alphanumeric()).next_back().unwrap();
+        let number = value.parse::<i64>().unwrap_or(3);
+
+        match self.rng.below(if depth == 0 { 8 } else { 14 }) {
+            0 | 1 => format!("{field}:{}", quote(&value.to_uppercase())),
+            2 => format!("{field}:*{word}*"),
+            3 => format!("{field}:*"),
+            4 => format!("{field}:>={number}"),
+            5 => format!("{field}:<{number}"),
+            6 => format!("{field}!={}", quote(&value)),
+            7 => quote(word),
+            8 | 9 => format!("NOT {}", self.filter(depth - 1)),
+            10 | 11 => format!("({} AND {})", self.filter(depth - 1), self.filter(depth - 1)),
+            _ => format!("({} OR {})", self.filter(depth - 1), self.filter(depth - 1)),
+        }
+    }
+
+    fn query(&mut self) -> String {
+        let filter = self.filter(2);
+        let parsed = self.pick(self.events);
+        let first = self.field(parsed);
+        let second = self.field(parsed);
+        match self.rng.below(6) {
+            0 => format!("{filter} | top {first}, {second}"),
+            1 => format!(
+                "{filter} | stats count, dc({first}), sum({first}), max({first}) by {second}"
+            ),
+            2 => format!("{filter} | stats latest({first}), avg({second})"),
+            3 => format!("{filter} | sort -{first}"),
+            4 => format!("{filter} | timeline"),
+            _ => filter,
+        }
+    }
+}
+
+/// Omits the cursor's text, which includes a site, and the names that hints suggest, which come
+/// from a sample that depends on the order of the scan.
+fn essence(mut response: SearchResponse) -> Value {
+    response.next = response.next.map(|_| String::new());
+    for hint in &mut response.hints {
+        hint.truncate(hint.find(" Did you mean").unwrap_or(hint.len()));
+    }
+    json!(response)
+}
+
+fn assert_agreement(name: &str, log: &[u8], cases: usize) {
+    let segments = [Version::V1, Version::V2].map(|version| Sealed::new(version, log));
+    let mut restorer = Restorer::default();
+    let parse = |row: StoredRow| {
+        let mut event = restorer.restore_row(&row);
+        event.position.offset = row.offset;
+        domain::context::rename_reserved(&mut event);
+        Parsed { row, event }
+    };
+    let events: Vec<Parsed> = rows(&segments[0].catalog).into_iter().map(parse).collect();
+    if events.is_empty() {
+        return;
+    }
+
+    let mut queries =
+        Queries { rng: Rng::new(log.len() as u64), events: &events, lister: plan("*").unwrap() };
+    for _ in 0..cases {
+        let query = queries.query();
+        let Some(search) = plan(&query) else { continue };
+        let expected = essence(search_events(&search, &events));
+        for segment in &segments {
+            assert_eq!(essence(segment.search(&query).unwrap()), expected, "{name}: {query}");
+        }
+    }
+}
+
+#[test]
+fn both_versions_agree_with_rules_on_every_format() {
+    for (name, log) in sample_logs() {
+        assert_agreement(&name, &log, 12);
+    }
+}
+
+#[test]
+fn both_versions_agree_with_rules_on_hostile_fields() {
+    let names =
+        json!(["a", "A", "a.b", "a_b", "", "é", "raw", "Site", "user", "log", "asset.user.owner"]);
+    let values = json!([
+        "", "x", "X", "7", "07", 7, -1, "-1", 1.5, true, null, [], ["x", "y"], [7], [{"b": "x"}],
+        {"b": 7}, {"b": {"c": "x"}}, {}, "long ".repeat(1_000),
+    ]);
+    let mut rng = Rng::new(1);
+    let mut pick = |list: &Value| list[rng.below(list.as_array().unwrap().len())].clone();
+    let records = (0..300).map(|number| {
+        let mut record = json!({"id": format!("n{number}"), "number": number});
+        record[format!("rare{number}")] = pick(&values);
+        for _ in 0..4 {
+            let name = pick(&names);
+            record[name.as_str().unwrap()] = pick(&values);
+        }
+        record
+    });
+    assert_agreement("hostile", json_log(records).as_bytes(), 200);
+}
+
+fn processes() -> String {
+    json_log((0..300).map(|number| {
+        let mut record = json!({
+            "NewProcessName": format!("C:\\{}.exe", number % 3), "Raw": true, "pid": number,
+            "file": {"hash": format!("f{number}")}, "load": 0.5,
+        });
+        if number == 7 {
+            record["remark"] = "seldom".into();
+        }
+        record
+    }))
+}
+
+#[test]
+fn frequent_fields_become_typed_columns() {
+    let columns = Sealed::new(Version::V2, processes().as_bytes()).columns();
+    let type_of = |wanted| columns.iter().find(|(name, _)| name == wanted).map(|(_, kind)| *kind);
+
+    assert_eq!(type_of("pid"), Some(Type::INT64));
+    assert_eq!(type_of("load"), Some(Type::DOUBLE));
+    assert_eq!(type_of("Raw_"), Some(Type::BOOLEAN));
+    assert_eq!(type_of("file_hash"), Some(Type::BYTE_ARRAY));
+    assert_eq!(type_of("remark"), None);
+    assert_eq!(Sealed::new(Version::V1, processes().as_bytes()).columns(), columns[..RAW + 3]);
+}
+
+#[test]
+fn misspelled_field_gets_a_suggestion() {
+    let response = Sealed::new(Version::V2, processes().as_bytes()).search("remrak:x").unwrap();
+    assert_eq!(
+        response.hints,
+        ["No examined record has the field `remrak`. Did you mean `remark`?"]
+    );
+}
+
+#[test]
+fn identifiers_are_found_without_a_column() {
+    let log = json_log((0..1_500).map(|number| json!({"ticket": format!("t-{number:08}")})));
+    let segment = Sealed::new(Version::V2, log.as_bytes());
+
+    assert!(segment.columns().iter().all(|(name, _)| name != "ticket"));
+    assert_eq!(segment.count("ticket:t-0000120*"), Some(10));
+}
+
+#[test]
+fn aggregations_read_no_raw_text() {
+    let segment = Sealed::new(Version::V2, processes().as_bytes());
+    segment.destroy("raw");
+
+    assert_eq!(segment.count("Image:*1.EXE"), Some(100));
+    assert_eq!(segment.count("remark:seldom"), Some(1));
+    assert!(segment.search("* | top Image").is_ok());
+    assert!(segment.search("* | stats sum(pid) by Image").is_ok());
+    assert_eq!(segment.count("seldom"), None);
+}
+
+#[test]
+fn statistics_and_bloom_filters_save_reading_a_column() {
+    let segment = Sealed::new(Version::V2, processes().as_bytes());
+    assert_eq!(segment.count("file.hash:F7"), Some(1));
+    segment.destroy("pid");
+    segment.destroy("file_hash");
+
+    assert_eq!(segment.count("pid:300 OR pid:<0 OR file.hash:f300"), Some(0));
+    assert_eq!(segment.count("pid:299"), None);
+    assert_eq!(segment.count("file.hash:f7"), None);
+}
+
+#[test]
+fn erasure_leaves_nothing_in_columns_or_footer() {
+    let records = [json!({"owner": "zelda", "zelda_id": 1}), json!({"owner": "ann"})];
+    let log = json_log(records.into_iter()).replace("zelda", r"z\u0065lda");
+    let segment = Sealed::new(Version::V2, log.as_bytes());
+    assert!(segment.mentions("zelda_id"));
+
+    segment.catalog.set_erasures(Arc::new(Erasures::only(&Subject::new("zelda").unwrap())));
+    assert_eq!(segment.count("owner:*"), Some(1));
+    assert_eq!(segment.catalog.erase_next(), Ok(true));
+
+    assert!(!segment.mentions("zelda"));
+    assert_eq!(segment.count("owner:ann"), Some(1));
+}
+
+#[test]
+fn added_parser_masks_the_columns_of_earlier_records() {
+    let log = json_log([json!({"app": "till", "card": "topsecret", "lane": 4})].into_iter());
+    let segment = Sealed::new(Version::V2, log.as_bytes());
+    assert!(segment.mentions("topsecret"));
+
+    let till = "name: till\ndescription: A till.\nlogsource: {product: till, service: app}\n\
+        reader: json\nmatch: {app: till}\nmask: [card]\nmap: {time: time}\n\
+        events: [{class: generic}]\n";
+    let parsers = parsers::Parsers::new(vec![parsers::Parser::from_yaml(till).unwrap()]);
+    while segment.catalog.reparse_next(&parsers).unwrap() {}
+
+    assert!(!segment.mentions("topsecret"));
+    segment.destroy("raw");
+    assert_eq!(segment.count("product:till LANE:4 NOT card:topsecret"), Some(1));
+}
+
+/// A stored shape would report a new typed field as absent, so that needs a new segment version.
+#[test]
+fn typed_fields_are_those_of_version_2() {
+    let names: String = TypedField::CANONICAL.iter().map(|(_, name)| *name).collect();
+    assert_eq!(crc32fast::hash(names.as_bytes()), 1_105_346_702);
+}
