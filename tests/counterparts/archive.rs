@@ -72,7 +72,7 @@ s3 = boto3.client("s3", endpoint_url=sys.argv[1], region_name="us-east-1",
 if sys.argv[2] == "create":
     s3.create_bucket(Bucket="logs")
     sys.exit()
-[stored] = s3.list_objects_v2(Bucket="logs", Prefix="site/eu-1/")["Contents"]
+[stored] = s3.list_objects_v2(Bucket="logs", Prefix="site/events/tenant=default/")["Contents"]
 s3.download_file("logs", stored["Key"], "copy.parquet")
 # A bucket with Object Lock requires the checksum. Moto does not store it, but records the request.
 digest = base64.b64encode(hashlib.sha256(open("copy.parquet", "rb").read()).digest()).decode()

@@ -35,6 +35,7 @@ python_tests! {
     reverse_proxy,
     nats_authentication,
     kafka_and_s3,
+    bucket,
     kafka_faults,
     notification_channels,
     aws_iam,

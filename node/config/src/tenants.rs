@@ -6,7 +6,7 @@ use ingest::{InputConfigError, kafka, nats, netflow, s3, syslog};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
-/// The subdirectory, and the prefix in a bucket, that holds the data of the tenants.
+/// The subdirectory that holds the data of the tenants.
 const TENANTS_DIR: &str = "tenants";
 
 /// One shard per core, as for the default tenant, would multiply into thousands of idle threads.
@@ -77,9 +77,6 @@ impl NodeConfig {
             Self { data, logs, syslog, netflow, nats, kafka, s3, tenants, ..self.clone() };
 
         own.archive.path = self.archive.path.as_ref().map(|dir| dir.join(TENANTS_DIR).join(name));
-        if let Some(bucket) = &mut own.archive.bucket {
-            bucket.url = format!("{}/{TENANTS_DIR}/{name}", bucket.url.trim_end_matches('/'));
-        }
 
         let detection = &mut own.detection;
         detection.rules.clear();

@@ -15,7 +15,7 @@ mod readers;
 mod reparse;
 
 use crate::adapters::files::{
-    CHECKED, Directory, GAP, JOURNAL, PARSED, PENDING, SEGMENT, UNFINISHED, UPLOADED,
+    CHECKED, Directory, GAP, JOURNAL, PARSED, PARTS, PENDING, SEGMENT, UNFINISHED, UPLOADED,
 };
 use crate::frame;
 use crate::inventory::Inventory;
@@ -63,7 +63,7 @@ pub(crate) struct Entry {
     pub is_open: bool,
     /// Whether its records were deferred under overload, and still await analysis.
     pub is_pending: bool,
-    pub is_uploaded: bool,
+    is_uploaded: bool,
     /// The digest of the erasures that were last applied to it, or 0 if none were.
     checked: u64,
     /// The same for the added parsers.
@@ -87,6 +87,11 @@ impl Entry {
             failed_parses: 0,
             sites: None,
         }
+    }
+
+    /// Returns whether the segment has been uploaded, or is a part that came from the bucket.
+    pub fn is_in_bucket(&self) -> bool {
+        self.is_uploaded || self.info.whole_id().is_some()
     }
 }
 
@@ -490,7 +495,7 @@ impl Catalog {
         Ok(())
     }
 
-    /// Replaces a segment. It is uploaded again, which replaces the object in the bucket.
+    /// Replaces a segment. It is uploaded again, which replaces its objects in the bucket.
     fn replace(&self, id: &str, mut info: SegmentInfo, content: &[u8]) -> Result<()> {
         let _exclusive = lock(&self.rewriting);
         self.dir.remove(id, UPLOADED).map_err(reason)?;
@@ -533,28 +538,29 @@ impl Catalog {
         // Under a legal hold nothing expires, but the size limit still applies.
         let expiry = if lock(&self.state).is_held { TimeRange::ALL.from } else { expiry };
 
-        while let Some(Entry { info, is_pending, is_uploaded, .. }) =
+        while let Some(entry) =
             self.select_first(|entry| entry.info.is_sealed.then(|| entry.clone()))
-            && (info.created < expiry || bytes > max_bytes)
+            && (entry.info.created < expiry || bytes > max_bytes)
         {
-            self.delete(&info)?;
+            let info = &entry.info;
+            self.delete(info)?;
             bytes = bytes.saturating_sub(info.bytes);
 
             // Only a segment's origin reports its deletion.
             let Some(times) = info.times.filter(|_| info.origin == self.node) else { continue };
             self.add_gap("records were deleted by retention", times);
             let rows_if = |condition: bool| if condition { info.rows } else { 0 };
-            self.losses.record(Loss::ArchiveRecordNotAnalyzed, rows_if(is_pending));
+            self.losses.record(Loss::ArchiveRecordNotAnalyzed, rows_if(entry.is_pending));
             // A deletion counts as a loss if the bucket lacks the segment or, without a bucket, if
             // the size limit has cut its retention short.
-            let is_early = if has_bucket { !is_uploaded } else { info.created >= expiry };
+            let is_early = if has_bucket { !entry.is_in_bucket() } else { info.created >= expiry };
             self.losses.record(Loss::ArchiveRecordEvicted, rows_if(is_early));
         }
         Ok(())
     }
 
     fn delete(&self, info: &SegmentInfo) -> Result<()> {
-        for extension in [SEGMENT, PENDING, UPLOADED, CHECKED, PARSED] {
+        for extension in [SEGMENT, PENDING, UPLOADED, PARTS, CHECKED, PARSED] {
             self.dir.remove(&info.id, extension).map_err(reason)?;
         }
 

@@ -63,22 +63,35 @@ pub(crate) fn assign(listed: Vec<(&str, Vec<SegmentInfo>)>) -> BTreeMap<String, 
     for (node, segments) in listed {
         copies.extend(segments.into_iter().map(|info| (node, info)));
     }
-    copies.sort_by_cached_key(|(node, info)| (info.id.clone(), *node != info.origin));
+    // Whole segments go first. Parts that were restored from a bucket may lack some of the rows in
+    // their ranges, and claim those ranges together with the other parts of their segment.
+    let is_part = |info: &SegmentInfo| info.whole_id().is_some();
+    copies
+        .sort_by_cached_key(|(node, info)| (is_part(info), info.id.clone(), *node != info.origin));
+    copies.dedup_by(|(_, next), (_, first)| is_part(first) && first.id == next.id);
+    let claimants = copies
+        .chunk_by(|(_, first), (_, next)| is_part(first) && first.whole_id() == next.whole_id());
 
     let mut covered = Coverage::default();
     let mut tasks = BTreeMap::<String, Vec<Task>>::new();
-    for (node, info) in copies {
+    for files in claimants {
         if is_live(Mutant::CopiesCountTwice) {
             covered = Coverage::default();
         }
-        let own = covered.claim(&info.coverage);
-        let Some(times) = info.times.filter(|_| !own.is_empty()) else { continue };
+        let mut held = Coverage::default();
+        for (_, info) in files {
+            held.claim(&info.coverage);
+        }
+        let own = covered.claim(&held);
 
-        // Restrict the scan to the claimed ranges if another segment has claimed some. A journal is
-        // always restricted, because it may have grown by the time that it is scanned.
-        let only = (!info.is_sealed || own != info.coverage).then_some(own);
-        let task = Task { id: info.id, times, rows: info.rows, only };
-        tasks.entry(node.to_owned()).or_default().push(task);
+        for (node, info) in files {
+            let Some(times) = info.times.filter(|_| !own.is_empty()) else { continue };
+            // Restrict the scan to the claimed ranges if another segment has claimed some. A
+            // journal is always restricted, because it may have grown by the time of the scan.
+            let only = (!info.is_sealed || own != held).then(|| own.clone());
+            let task = Task { id: info.id.clone(), times, rows: info.rows, only };
+            tasks.entry((*node).to_owned()).or_default().push(task);
+        }
     }
     tasks
 }

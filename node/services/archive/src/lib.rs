@@ -30,6 +30,7 @@ mod scan;
 mod segment;
 mod service;
 mod survey;
+mod upload;
 mod writer;
 
 pub use adapters::bucket::{Bucket, BucketError, Download, MAX_OBJECT_BYTES, StoredObject};

@@ -4,13 +4,11 @@
 //! are only stored (*deferred*), and are analyzed later (*catch-up*).
 
 use crate::Archive;
-use crate::adapters::bucket::Bucket;
-use crate::adapters::files::SEGMENT;
 use crate::catalog::{Catalog, Entry, SEALING};
 use crate::frame::{JournalKind, PositionedBatch};
 use crate::repair::Schedule;
+use crate::segment::PRODUCT_KEY;
 use crate::segment::read::Group;
-use crate::segment::{PRODUCT_KEY, SegmentInfo};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::losses::Loss;
 use actors::mailbox::Inbox;
@@ -188,33 +186,6 @@ impl Archive {
             schedule.repeat_now();
         }
         Ok(repaired? | uploaded?)
-    }
-
-    /// Uploads the oldest own segment that is not in the bucket. Returns whether there was one.
-    async fn upload(self: &Arc<Self>) -> Result<bool> {
-        let Some(config) = &self.deps.config.bucket else { return Ok(false) };
-        let is_own = |info: &SegmentInfo| info.is_sealed && info.origin == self.deps.name;
-        let Some(SegmentInfo { id, origin, rows, bytes, .. }) =
-            self.catalog.first(|entry| is_own(&entry.info) && !entry.is_uploaded)
-        else {
-            return Ok(false);
-        };
-
-        let config = config.clone();
-        let segment_id = id.clone();
-        let prepare = move |catalog: &Catalog| {
-            let content =
-                catalog.dir.read_sealed(&segment_id).map_err(|error| error.to_string())?;
-            Ok((Bucket::new(&config).map_err(|error| error.to_string())?, content))
-        };
-        let (bucket, content) = self.with_catalog(prepare).await?;
-
-        bucket
-            .put(&format!("{origin}/{id}.{SEGMENT}"), content)
-            .await
-            .map_err(|error| error.to_string())?;
-        self.with_catalog(move |catalog| catalog.mark_uploaded(&id, rows, bytes)).await?;
-        Ok(true)
     }
 
     /// Analyzes the deferred segments, oldest first. One that fails does not hold up the others.

@@ -89,7 +89,7 @@ impl Archive {
 
     /// Returns the number of records that are neither on another node nor in the bucket.
     pub(crate) fn records_without_copy(&self) -> u64 {
-        self.single_copies(|entry| !entry.is_uploaded).iter().map(|segment| segment.rows).sum()
+        self.single_copies(|entry| !entry.is_in_bucket()).iter().map(|segment| segment.rows).sum()
     }
 
     /// Copies the segments that only this node has, newest first, and returns whether it copied

@@ -10,6 +10,7 @@
 pub(crate) mod column;
 mod fields;
 pub(crate) mod filter;
+pub(crate) mod partition;
 pub(crate) mod read;
 pub(crate) mod reparse;
 mod write;

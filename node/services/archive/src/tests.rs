@@ -1,6 +1,7 @@
 //! Tests of the storage formats.
 
 mod columns;
+mod upload;
 
 use crate::catalog::Catalog;
 use crate::frame::{self, Frame, JournalKind, PositionedBatch, Received, Version};

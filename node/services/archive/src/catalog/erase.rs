@@ -60,7 +60,10 @@ impl Catalog {
         // The bucket keeps the erased records until the node that received them uploads the
         // rewritten segment. `checked` is 0 for a segment to which no erasure has been applied.
         let awaits_upload = |entry: &Entry| {
-            has_bucket && entry.checked != 0 && !entry.is_uploaded && entry.info.origin == self.node
+            has_bucket
+                && entry.checked != 0
+                && !entry.is_in_bucket()
+                && entry.info.origin == self.node
         };
         let awaits_rewrite = |entry: &Entry| !entry.is_open && state.filter(entry).is_some();
 
