@@ -6,13 +6,13 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// File name suffix of the test cases for the adjacent rule file.
-pub const CASES_SUFFIX: &str = ".cases.yml";
+pub static CASES_SUFFIX: &str = ".cases.yml";
 
 /// Embedded files as `(relative path, contents)` pairs.
 pub type Files = &'static [(&'static str, &'static str)];
 
-/// All built-in rule files, in load order.
-pub const PACK: Files = include!(concat!(env!("OUT_DIR"), "/rules.rs"));
+/// All built-in rule files, in load order. A constant would be copied into each crate that uses it.
+pub static PACK: Files = include!(concat!(env!("OUT_DIR"), "/rules.rs"));
 
 pub const CASES: Files = include!(concat!(env!("OUT_DIR"), "/cases.rs"));
 
