@@ -229,7 +229,7 @@ impl<M: Send + 'static> Inbox<M> {
         let Some(actor) = self.target.borrow().clone() else { return };
         let ticks = self.credited(1);
 
-        tokio::spawn(async move {
+        platform::task::spawn(async move {
             let mut timer = tokio::time::interval(period);
             timer.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Skip);
             loop {

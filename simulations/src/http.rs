@@ -40,10 +40,10 @@ type Handler = dyn Fn(Request) -> Reply + Send + Sync;
 pub async fn serve(ip: &str, handler: Arc<Handler>) -> io::Result<String> {
     let listener = Listener::bind(&format!("{ip}:0")).await?;
     let url = format!("http://{}", listener.address()?);
-    tokio::spawn(async move {
+    platform::task::spawn(async move {
         while let Ok((stream, peer)) = listener.accept().await {
             // The simulated network reports the caller's host number as its port.
-            tokio::spawn(respond(stream, peer.port().into(), Arc::clone(&handler)));
+            platform::task::spawn(respond(stream, peer.port().into(), Arc::clone(&handler)));
         }
     });
     Ok(url)

@@ -320,7 +320,7 @@ pub async fn run_with_progress(request: RunRequest, bar: ProgressBar) -> Result<
             bar.suspend(|| eprintln!("watchfire: {}", formatting::visible(warning)));
         }
         if !bar.is_hidden() {
-            tokio::spawn(update_progress(progress, bar.clone()));
+            platform::task::spawn(update_progress(progress, bar.clone()));
         }
     };
 
@@ -337,7 +337,7 @@ pub async fn run_with_progress(request: RunRequest, bar: ProgressBar) -> Result<
 /// process immediately.
 pub fn shutdown_channel() -> watch::Receiver<bool> {
     let (stop, stopped) = watch::channel(false);
-    tokio::spawn(async move {
+    platform::task::spawn(async move {
         if stop_signal().await.is_ok() {
             // If there is no receiver, the run has already ended.
             let _closed = stop.send(true).is_err();

@@ -126,7 +126,7 @@ impl EnsembleActor {
 
         let delay = due.saturating_sub(self.clock.now()) + DEADLINE_MARGIN;
         let inbox = state.inbox.clone();
-        tokio::spawn(async move {
+        platform::task::spawn(async move {
             tokio::time::sleep(delay).await;
             // A stopped ensemble has no deadlines to check.
             let _gone = inbox.send(EnsembleMessage::CheckDeadlines);

@@ -241,7 +241,7 @@ impl Learner {
 /// Trains a bundle on a blocking thread and passes the result to the host.
 pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: TrainingConfig) {
     let previous = learner.host.trained();
-    tokio::spawn(async move {
+    platform::task::spawn(async move {
         let training = move || train_blocking(blocks, &settings, previous.as_deref());
         let bundle = match platform::task::spawn_blocking(training).await {
             Ok(Ok(bundle)) => learner.save(bundle).await,

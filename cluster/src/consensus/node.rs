@@ -24,11 +24,11 @@ use coordination::features::FeatureLevel;
 use openraft::error::{CheckIsLeaderError, InitializeError, RaftError};
 use openraft::raft::VoteRequest;
 use openraft::{BasicNode, CommittedLeaderId, Config, SnapshotPolicy};
+use platform::task::JoinHandle;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot, watch};
-use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 /// The configuration of a Raft node.
@@ -152,10 +152,14 @@ impl Consensus {
             let missing_voters = restored.unwrap_or(MissingVoters::Awaited);
 
             let (proposals, queue) = mpsc::channel(MAX_QUEUED_PROPOSALS);
-            let proposer = tokio::spawn(proposer::run(raft.clone(), profile, queue));
-            let elections =
-                tokio::spawn(election::run(raft.clone(), id, profile, participation.clone()));
-            let checkpoints = tokio::spawn(run_checkpoints(state.clone()));
+            let proposer = platform::task::spawn(proposer::run(raft.clone(), profile, queue));
+            let elections = platform::task::spawn(election::run(
+                raft.clone(),
+                id,
+                profile,
+                participation.clone(),
+            ));
+            let checkpoints = platform::task::spawn(run_checkpoints(state.clone()));
 
             Ok(Self {
                 raft,

@@ -131,7 +131,8 @@ impl TransportServer {
         let acceptor =
             Arc::new(Acceptor { listener: listener.into(), connections: Mutex::default() });
 
-        let task = tokio::spawn(accept(Arc::clone(&inner), Arc::clone(&acceptor))).abort_handle();
+        let task =
+            platform::task::spawn(accept(Arc::clone(&inner), Arc::clone(&acceptor))).abort_handle();
         Self { inner, acceptor, task }
     }
 

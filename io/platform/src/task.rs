@@ -1,16 +1,23 @@
-//! Blocking work and threads. In a simulation, computation takes no time, and only one thread runs
-//! at once.
+//! Tasks, blocking work and threads. In a simulation, computation takes no time, and only one
+//! thread runs at once.
 
 #![expect(clippy::disallowed_methods, reason = "this module is their replacement")]
 
+mod handle;
+
+pub use handle::JoinHandle;
+
 use crate::simulation;
+use handle::AnyResult;
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
-use std::pin::pin;
+use std::pin::{Pin, pin};
 use std::time::Duration;
 use tokio::runtime::{Builder, Handle};
 use tokio::sync::oneshot;
-use tokio::task::JoinHandle;
+
+type BoxedFuture = Pin<Box<dyn Future<Output = AnyResult> + Send>>;
+type BoxedWork = Box<dyn FnOnce() -> AnyResult + Send>;
 
 /// Returns the number of threads that can run at once.
 pub fn cores() -> usize {
@@ -20,15 +27,25 @@ pub fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
 }
 
+/// Starts a task as [`tokio::spawn`] does, but adds far less code to the binary.
+pub fn spawn<T: Send + 'static>(future: impl Future<Output = T> + Send + 'static) -> JoinHandle<T> {
+    // Without a box of its own, the future would be stored twice in the block below.
+    let future = Box::pin(future);
+    JoinHandle::new(spawn_boxed(Box::pin(async { Box::new(future.await) as AnyResult })))
+}
+
+fn spawn_boxed(future: BoxedFuture) -> tokio::task::JoinHandle<AnyResult> {
+    tokio::spawn(future)
+}
+
 /// Runs work that computes or uses the disk, and waits for nothing else.
 pub fn spawn_blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> JoinHandle<T> {
-    // With the box, tokio's machinery is compiled once per result type instead of once per call.
-    spawn_boxed(Box::new(work))
+    JoinHandle::new(spawn_blocking_boxed(Box::new(|| Box::new(work()))))
 }
 
-fn spawn_boxed<T: Send + 'static>(work: Box<dyn FnOnce() -> T + Send>) -> JoinHandle<T> {
+fn spawn_blocking_boxed(work: BoxedWork) -> tokio::task::JoinHandle<AnyResult> {
     if simulation::is_simulated() {
         tokio::spawn(async { work() })
     } else {
@@ -54,6 +71,10 @@ pub fn on_threads<T: Send>(
 pub fn spawn_waiting<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> JoinHandle<T> {
+    JoinHandle::new(spawn_waiting_boxed(Box::new(|| Box::new(work()))))
+}
+
+fn spawn_waiting_boxed(work: BoxedWork) -> tokio::task::JoinHandle<AnyResult> {
     let Some(simulation) = simulation::current() else { return tokio::task::spawn_blocking(work) };
 
     // Run as a task, the work would block the simulation's only worker, and with it whatever it
@@ -84,7 +105,7 @@ pub fn block_on<T>(future: impl Future<Output = T>) -> T {
     output.unwrap_or_else(|| unreachable!("the future has completed"))
 }
 
-fn block_on_dyn(future: std::pin::Pin<&mut dyn Future<Output = ()>>) {
+fn block_on_dyn(future: Pin<&mut dyn Future<Output = ()>>) {
     match simulation::current() {
         Some(simulation) => simulation.block_on(future),
         None => Handle::current().block_on(future),

@@ -19,6 +19,7 @@ use host::{clock, files};
 use node_config::NodeConfig;
 use node_config::adapters::cluster_files::NodeIdentity;
 use observability::{Monitor, Reporter, gauge};
+use platform::task::JoinHandle;
 use platform::task::spawn_blocking;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +28,6 @@ use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::Duration;
 use tenancy::{Meters, TenantService, UsageMeter};
 use tokio::sync::watch;
-use tokio::task::JoinHandle;
 
 const INTERVAL: Duration = Duration::from_millis(100);
 
@@ -191,7 +191,7 @@ impl TenantHost {
 
         let failure = self.failure.clone();
         let name = name.clone();
-        let actors = tokio::spawn(async move {
+        let actors = platform::task::spawn(async move {
             if let Err(error) = actors.await {
                 fail(&failure, &name, &error);
             }
@@ -320,7 +320,7 @@ impl Behavior for TenantActor {
     async fn handle(&mut self, Tick(count): Tick, cx: &mut Context<Tick>) -> Handled {
         // In a task, so that a restart of this actor cannot leave a tenant half started.
         let host = Arc::clone(&self.0);
-        tokio::spawn(async move { host.reconcile().await }).await?;
+        platform::task::spawn(async move { host.reconcile().await }).await?;
 
         if count == 0 {
             let meters = lock(&self.0.meters).values().filter_map(Weak::upgrade).collect();

@@ -85,7 +85,7 @@ impl FindingTraces {
         for peer in cluster.peers() {
             let transport = Arc::clone(transport);
             let announcement = announcement.clone();
-            tokio::spawn(async move {
+            platform::task::spawn(async move {
                 let call =
                     rpc::call::<Self>(&transport, &peer.address, &announcement, ANNOUNCE_TIMEOUT);
                 let _lost = call.await;

@@ -30,6 +30,7 @@ use host::{
     UdpReceiver,
 };
 use parsers::{Checkpoint, DecodedChunk, Decoder, DecoderOptions, RecentRecords};
+use platform::task::JoinHandle;
 use platform::task::spawn_blocking;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -37,7 +38,6 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::task::JoinHandle;
 
 /// Problems retained per input, such as rotation gaps or a corrupt end.
 const MAX_PROBLEMS: usize = 20;

@@ -112,7 +112,7 @@ impl Client {
     fn respond(&self, number: u32) {
         if self.now() < self.context.plan.duration {
             let run = operation_id(self.client, number);
-            tokio::spawn(Responder::new(Arc::clone(&self.context), run).drive());
+            platform::task::spawn(Responder::new(Arc::clone(&self.context), run).drive());
         }
     }
 

@@ -224,7 +224,7 @@ impl InProcessWorld {
             self.hosts[at].with_node(|node| {
                 let replication = Arc::clone(node.member.replication());
                 // If this fails, the finding stays unknown and triage updates to it are refused.
-                tokio::spawn(async move { _ = replication.merge(vec![record]).await });
+                platform::task::spawn(async move { _ = replication.merge(vec![record]).await });
             });
         }
         findings

@@ -3,21 +3,21 @@
 pub use platform::task::sleep;
 pub use std::thread::panicking;
 
-use platform::task::{block_on, spawn_waiting};
+use platform::task::{self, block_on, spawn_waiting};
 use simulations::simulator::SimThread;
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use tokio::sync::oneshot;
-use tokio::task;
+use tokio::task::JoinError;
 
 pub struct JoinHandle<T>(task::JoinHandle<T>);
 
-impl<T> JoinHandle<T> {
+impl<T: 'static> JoinHandle<T> {
     pub fn is_finished(&self) -> bool {
         self.0.is_finished()
     }
 
-    pub fn join(self) -> Result<T, task::JoinError> {
+    pub fn join(self) -> Result<T, JoinError> {
         block_on(self.0)
     }
 }
@@ -28,7 +28,7 @@ pub fn spawn<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Jo
 
 pub struct Scope<'scope, 'env> {
     threads: &'scope std::thread::Scope<'scope, 'env>,
-    tasks: RefCell<Vec<task::JoinHandle<()>>>,
+    tasks: RefCell<Vec<tokio::task::JoinHandle<()>>>,
 }
 
 impl<'scope> Scope<'scope, '_> {
@@ -43,7 +43,7 @@ impl<'scope> Scope<'scope, '_> {
             thread.occupy();
             let _unwanted = done.send(work());
         });
-        JoinHandle(tokio::spawn(async { result.await.expect("the thread panicked") }))
+        JoinHandle(task::spawn(async { result.await.expect("the thread panicked") }))
     }
 }
 

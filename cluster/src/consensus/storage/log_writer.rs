@@ -140,7 +140,7 @@ impl LogWriter {
                 });
             }
             WriterMode::Task { latency } => {
-                tokio::spawn(async move {
+                platform::task::spawn(async move {
                     while let Some(first) = queue.recv().await {
                         let batch = drain_queue(first, &mut queue);
                         latency.wait().await;

@@ -302,7 +302,7 @@ impl Guard {
         // The client's address, which the audit entry names, is task-local.
         let change = Client::scope(Client::current(), change);
 
-        tokio::spawn(change.in_current_span()).await.unwrap_or_else(|_| {
+        platform::task::spawn(change.in_current_span()).await.unwrap_or_else(|_| {
             Err(Problem::internal("the request failed and may be partly applied; see the node log"))
         })
     }

@@ -15,12 +15,12 @@ use admin::SourceProgress;
 use datapath::client::{IngestClient, LogBuffer, SendProgress};
 use host::follow::{POLL_INTERVAL, Step};
 use host::{ByteSource, Follower, InputLocation, Packing, Segment};
+use platform::task::JoinHandle;
 use platform::task::spawn_blocking;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 /// The error for a log that ends in a partial line that may still grow.

@@ -115,7 +115,7 @@ impl<T: Send + Sync + 'static> PollCache<T> {
             let this = Arc::clone(self);
             let api = Arc::clone(&console.api);
             let fetch = fetch(cluster.clone());
-            let refresh = tokio::spawn(async move {
+            let refresh = platform::task::spawn(async move {
                 let _guard = this.refresh_lock.lock().await;
                 // Another task may have polled while this one waited for the lock.
                 if lock(&this.state).polled_at == polled_at {

@@ -516,7 +516,7 @@ impl Console {
         };
 
         // The task continues after the page stops waiting for it.
-        let refresh = tokio::spawn(async move { cache.refresh(&api).await });
+        let refresh = platform::task::spawn(async move { cache.refresh(&api).await });
         let refreshed = match previous {
             Some((_, previous)) => {
                 timeout(REFRESH_TIMEOUT, refresh).await.unwrap_or(Ok(Ok(previous)))

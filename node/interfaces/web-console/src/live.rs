@@ -51,7 +51,11 @@ impl LivePages {
 
         pages.retain(|_, live_page| live_page.strong_count() > 0);
         let live_page = Arc::new(LivePage(watch::Sender::default()));
-        tokio::spawn(render_loop(Arc::downgrade(api), Arc::downgrade(&live_page), request.clone()));
+        platform::task::spawn(render_loop(
+            Arc::downgrade(api),
+            Arc::downgrade(&live_page),
+            request.clone(),
+        ));
         pages.insert(request, Arc::downgrade(&live_page));
         live_page
     }

@@ -201,7 +201,7 @@ fn contains(path: &str, other: &str) -> bool {
 }
 
 fn run_after(delay: Duration, action: impl FnOnce() + Send + 'static) {
-    tokio::spawn(async move {
+    platform::task::spawn(async move {
         sleep(delay).await;
         action();
     });

@@ -13,12 +13,12 @@ use cluster::BoxFuture;
 use cluster::rpc::{self, Error};
 use cluster::transport::{Caller, Permission};
 use domain::lock;
+use platform::task::JoinHandle;
 use platform::task::spawn_blocking;
 use search::{BacktestSubject, SearchRequest, TimeRange};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 /// The time for which a request waits for its job.
@@ -140,7 +140,7 @@ impl Archive {
             lock(&self.searches).admit(quota, self.deps.clock.now())?;
         }
 
-        let job = RunningJob(tokio::spawn(Arc::clone(self).run(job)));
+        let job = RunningJob(platform::task::spawn(Arc::clone(self).run(job)));
         // A node's own job is awaited at once. A user's job yields its result only to a later poll.
         if is_internal {
             return self.poll(id, job).await;
@@ -192,7 +192,7 @@ impl Archive {
                 let part = bytes.drain(..PART_BYTES).collect();
                 let rest = ArchiveResponse::Document { bytes, has_more: false };
                 // The rest becomes a job that is already finished, for the next poll to take.
-                let job = RunningJob(tokio::spawn(async { Ok(rest) }));
+                let job = RunningJob(platform::task::spawn(async { Ok(rest) }));
                 self.jobs.insert(id, job, self.deps.clock.now());
                 Ok(ArchiveResponse::Document { bytes: part, has_more: true })
             }

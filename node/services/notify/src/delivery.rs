@@ -46,10 +46,10 @@ use formatting::{time, visible};
 use host::entropy::random;
 use incidents::Snapshot;
 use observability::calls::Call;
+use platform::task::JoinHandle;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::task::JoinHandle;
 use tracing::{Instrument as _, info_span};
 
 struct RoundFailure {
@@ -625,7 +625,7 @@ impl DeliveryLoop {
         let notifier = Arc::clone(&self.notifier);
         let name = self.config.name.clone();
         self.replication =
-            Some(tokio::spawn(async move { notifier.replicate(&name, update).await }));
+            Some(platform::task::spawn(async move { notifier.replicate(&name, update).await }));
     }
 }
 

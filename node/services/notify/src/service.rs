@@ -118,7 +118,7 @@ impl Notifier {
         let notifier = Arc::clone(self);
         let name = name.to_owned();
         // No need to wait: the delivering node first merges the state of all nodes.
-        tokio::spawn(async move {
+        platform::task::spawn(async move {
             for page in findings.chunks(PAGE_SIZE) {
                 let update = DeliveryUpdate { findings: page.to_vec(), gone: None };
                 notifier.replicate(&name, update).await;

@@ -20,12 +20,12 @@ use coordination::roles::Role;
 use domain::lock;
 use erasure::{Erasure, Hold, Subject, SubjectId};
 use observability::{Metrics, Reporter, gauge};
+use platform::task::JoinHandle;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::mpsc;
-use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout_at};
 
 const INTERVAL: Duration = Duration::from_millis(250);
@@ -237,7 +237,7 @@ impl PrivacyService {
     fn start_export(&self, subject: Subject) -> u64 {
         let id = host::entropy::random();
         let (sender, lines) = mpsc::channel(QUEUED_LINES);
-        let task = tokio::spawn(self.data.clone().export(subject, sender));
+        let task = platform::task::spawn(self.data.clone().export(subject, sender));
         lock(&self.exports).insert(id, RunningExport { lines, task, read_at: self.clock.now() });
         id
     }

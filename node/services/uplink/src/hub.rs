@@ -133,7 +133,7 @@ impl EdgeHub {
             let command = flag.set(&LastReport { at, health });
             let log = self.log.clone();
             // The next report repeats a failed update.
-            tokio::spawn(async move { drop(log.propose(command).await) });
+            platform::task::spawn(async move { drop(log.propose(command).await) });
         }
     }
 

@@ -130,7 +130,7 @@ impl Issuer {
         }
 
         let issuer = Arc::clone(self);
-        let task = tokio::spawn(async move { issuer.refresh(before).await });
+        let task = platform::task::spawn(async move { issuer.refresh(before).await });
         if is_key_unknown {
             // A failure has been logged and leaves the key unknown.
             let _joined = task.await.is_ok();

@@ -106,7 +106,7 @@ impl<K: Ord + Copy, T: Send + Sync + 'static> Cache<K, T> {
         }
 
         let (sender, value) = watch::channel(previous);
-        tokio::spawn(async move {
+        platform::task::spawn(async move {
             let loaded = load.await.map(Arc::new).map_err(|error| error.to_string());
             sender.send_replace(Some(loaded));
         });
