@@ -13,9 +13,10 @@ mod gap_marker;
 mod journals;
 mod readers;
 mod reparse;
+mod uploads;
 
 use crate::adapters::files::{
-    CHECKED, Directory, GAP, JOURNAL, PARSED, PARTS, PENDING, SEGMENT, UNFINISHED, UPLOADED,
+    CHECKED, Directory, GAP, JOURNAL, OUTDATED, PARSED, PENDING, SEGMENT, UNFINISHED, UPLOADED,
 };
 use crate::frame;
 use crate::inventory::Inventory;
@@ -64,6 +65,8 @@ pub(crate) struct Entry {
     /// Whether its records were deferred under overload, and still await analysis.
     pub is_pending: bool,
     is_uploaded: bool,
+    /// Whether the bucket may hold parts from before its last rewrite.
+    is_outdated: bool,
     /// The digest of the erasures that were last applied to it, or 0 if none were.
     checked: u64,
     /// The same for the added parsers.
@@ -82,6 +85,7 @@ impl Entry {
             is_open: false,
             is_pending: false,
             is_uploaded: false,
+            is_outdated: false,
             checked: 0,
             parsed: 0,
             failed_parses: 0,
@@ -144,6 +148,7 @@ pub(crate) struct Totals {
 pub(crate) struct Catalog {
     pub dir: Directory,
     pub inventory: Mutex<Inventory>,
+    pub has_bucket: bool,
     node: String,
     /// The size at which a journal is closed.
     journal_bytes: u64,
@@ -165,6 +170,7 @@ impl Catalog {
             dir: Directory(dir),
             inventory: Mutex::default(),
             gap_marker: Mutex::default(),
+            has_bucket: false,
             node,
             journal_bytes,
             losses,
@@ -256,6 +262,7 @@ impl Catalog {
                     let entry = Entry {
                         is_pending: has(&id, PENDING),
                         is_uploaded: has(&id, UPLOADED),
+                        is_outdated: has(&id, OUTDATED),
                         checked: self.read_digest(&id, CHECKED),
                         parsed: self.read_digest(&id, PARSED),
                         ..Entry::new(info)
@@ -488,8 +495,9 @@ impl Catalog {
 
         info.id = id.to_owned();
         info.bytes = content.len() as u64;
+        let is_outdated = self.dir.path(id, OUTDATED).exists();
         let mut state = lock(&self.state);
-        state.entries.insert(id.to_owned(), Entry::new(info));
+        state.entries.insert(id.to_owned(), Entry { is_outdated, ..Entry::new(info) });
         // The copy may have replaced a damaged file.
         state.unreadable.retain(|problem| !problem.starts_with(&format!("{id}.{SEGMENT}")));
         Ok(())
@@ -498,6 +506,7 @@ impl Catalog {
     /// Replaces a segment. It is uploaded again, which replaces its objects in the bucket.
     fn replace(&self, id: &str, mut info: SegmentInfo, content: &[u8]) -> Result<()> {
         let _exclusive = lock(&self.rewriting);
+        self.mark_outdated(id)?;
         self.dir.remove(id, UPLOADED).map_err(reason)?;
         self.dir.write(id, SEGMENT, content).map_err(reason)?;
 
@@ -510,20 +519,6 @@ impl Catalog {
         Ok(())
     }
 
-    /// Marks a segment as uploaded, unless it has been replaced by one of another size meanwhile.
-    pub fn mark_uploaded(&self, id: &str, rows: u64, bytes: u64) -> Result<()> {
-        let _exclusive = lock(&self.rewriting);
-        let is_unchanged =
-            |Entry { info, .. }: &Entry| info.id == id && info.rows == rows && info.bytes == bytes;
-        if self.first(is_unchanged).is_none() {
-            return Ok(());
-        }
-
-        self.dir.write(id, UPLOADED, &[]).map_err(reason)?;
-        self.update(id, |entry| entry.is_uploaded = true);
-        Ok(())
-    }
-
     pub fn mark_analyzed(&self, id: &str) -> Result<()> {
         self.dir.remove(id, PENDING).map_err(reason)?;
         self.update(id, |entry| entry.is_pending = false);
@@ -532,7 +527,7 @@ impl Catalog {
 
     /// Deletes the oldest segments while they are older than `expiry` or exceed `max_bytes`.
     /// Journals do not count, because they shrink when they are sealed.
-    pub fn retain(&self, expiry: Timestamp, max_bytes: u64, has_bucket: bool) -> Result<()> {
+    pub fn retain(&self, expiry: Timestamp, max_bytes: u64) -> Result<()> {
         let sizes = self.select_all(|entry| entry.info.is_sealed.then_some(entry.info.bytes));
         let mut bytes: u64 = sizes.iter().sum();
         // Under a legal hold nothing expires, but the size limit still applies.
@@ -553,14 +548,15 @@ impl Catalog {
             self.losses.record(Loss::ArchiveRecordNotAnalyzed, rows_if(entry.is_pending));
             // A deletion counts as a loss if the bucket lacks the segment or, without a bucket, if
             // the size limit has cut its retention short.
-            let is_early = if has_bucket { !entry.is_in_bucket() } else { info.created >= expiry };
+            let is_early =
+                if self.has_bucket { !entry.is_in_bucket() } else { info.created >= expiry };
             self.losses.record(Loss::ArchiveRecordEvicted, rows_if(is_early));
         }
         Ok(())
     }
 
     fn delete(&self, info: &SegmentInfo) -> Result<()> {
-        for extension in [SEGMENT, PENDING, UPLOADED, PARTS, CHECKED, PARSED] {
+        for extension in [SEGMENT, PENDING, UPLOADED, OUTDATED, CHECKED, PARSED] {
             self.dir.remove(&info.id, extension).map_err(reason)?;
         }
 

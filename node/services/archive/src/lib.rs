@@ -126,13 +126,15 @@ pub struct Archive {
 impl Archive {
     pub fn new(deps: ArchiveDeps) -> Arc<Self> {
         let inbox = Inbox::new();
+        let mut catalog = Catalog::new(
+            deps.dir.clone(),
+            deps.name.clone(),
+            deps.config.seal_mb << 20,
+            deps.losses.clone(),
+        );
+        catalog.has_bucket = deps.config.bucket.is_some();
         Arc::new(Self {
-            catalog: Catalog::new(
-                deps.dir.clone(),
-                deps.name.clone(),
-                deps.config.seal_mb << 20,
-                deps.losses.clone(),
-            ),
+            catalog,
             appends: inbox.credited(MAX_QUEUED_APPENDS),
             inbox,
             is_stalled: AtomicBool::new(false),

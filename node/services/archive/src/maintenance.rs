@@ -162,7 +162,7 @@ impl Archive {
             let disk = catalog.dir.disk_space().map_or(u64::MAX, |space| space.total);
             let expiry = config.expiry(now, catalog.policy_days());
             let max_bytes = quota.unwrap_or(config.max_bytes(disk));
-            catalog.retain(expiry, max_bytes, config.bucket.is_some())?;
+            catalog.retain(expiry, max_bytes)?;
 
             // On this actor, because retention must not delete a segment that is being rewritten.
             let sealed = catalog.seal_next();

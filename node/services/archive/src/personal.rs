@@ -68,7 +68,7 @@ impl Archive {
 
     /// Returns the number of files, here or in the bucket, that may still hold erased records.
     pub fn unchecked_files(&self) -> usize {
-        self.catalog.unchecked(self.deps.config.bucket.is_some())
+        self.catalog.unchecked()
     }
 
     /// Returns why those files will not be rewritten without an operator's help, if so.

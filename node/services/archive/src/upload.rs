@@ -1,32 +1,27 @@
-//! Uploads the segments that this node has received to the bucket.
+//! Uploads segments to the bucket.
 //!
-//! A segment is split into *parts*, one for each site, log and day. Their keys follow from their
-//! rows, so an upload that is repeated after a failure or a crash replaces the same objects.
+//! A segment's *origin*, the node that received its records, splits it into *parts*, one for each
+//! site, log and day. Their keys follow from their rows, so an upload that is repeated after a
+//! failure or a crash replaces the same objects.
 //!
-//! An erasure or a new parser rewrites a segment, which can leave a partition without rows. A node
-//! may neither list nor delete objects. It therefore notes each part in a file before it uploads
-//! it, and replaces those that no longer exist with empty ones.
-//!
-//! An encrypted segment stays whole, outside the partitions: it would make the queries of SQL
+//! An encrypted segment stays *whole*, outside the partitions: it would make the queries of SQL
 //! engines fail, and the keys of its parts would reveal their sites and logs.
+//!
+//! After an erasure or a new parser has rewritten a segment, each holder asks the bucket which of
+//! its objects exist, and replaces them in the same form. A node may neither read nor delete
+//! objects, so a part that has no rows left is replaced with an empty one.
 
 use crate::Archive;
-use crate::adapters::bucket::{Bucket, BucketError};
-use crate::adapters::files::{PARTS, SEGMENT};
-use crate::catalog::{Catalog, Entry};
+use crate::adapters::bucket::{Bucket, BucketError, Destination, Sizes};
+use crate::adapters::files::SEGMENT;
+use crate::catalog::Catalog;
 use crate::segment::SegmentInfo;
 use crate::segment::partition::{self, Part};
-use bytes::Bytes;
 use coordination::control_log::tenants::DEFAULT_TENANT;
 use futures_util::future::join_all;
-use parquet::file::reader::SerializedFileReader;
-use std::collections::BTreeSet;
-use std::io::ErrorKind;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
-
-/// The segments that one round tries, so that a damaged one does not hold up the others.
-const ATTEMPTS: usize = 16;
 
 /// Most parts are small, so the time of an upload is that of its round trips.
 const CONCURRENT_REQUESTS: usize = 8;
@@ -36,7 +31,7 @@ const RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// The start of a Parquet file that is not encrypted.
 const PARQUET_MAGIC: &[u8] = b"PAR1";
 
-type Result<T> = std::result::Result<T, String>;
+type Result<T, E = String> = std::result::Result<T, E>;
 
 fn reason(error: impl ToString) -> String {
     error.to_string()
@@ -48,63 +43,135 @@ pub(crate) struct Object {
     pub content: Vec<u8>,
 }
 
-/// The objects to write for one segment.
+/// The order of the writes. A row that moves reaches its new part before it leaves the old one.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Stage {
+    Create,
+    Grow,
+    Shrink,
+    Empty,
+}
+
+pub(crate) type Stages = BTreeMap<Stage, Vec<Object>>;
+
+/// The upload of one segment, or of a part that was restored from the bucket.
 pub(crate) struct Upload {
-    pub current: Vec<Object>,
-    /// Empty replacements for earlier parts. They go last, so that no record is ever absent.
-    pub emptied: Vec<Object>,
+    info: SegmentInfo,
+    /// `None` for the default tenant.
+    tenant: Option<String>,
+    /// The paths of the parts before the segment was rewritten. Empty if it was not.
+    outdated: BTreeSet<String>,
 }
 
 impl Upload {
-    /// Makes the objects, and notes the parts durably. The default `tenant` is `None`. Blocks.
-    pub fn prepare(catalog: &Catalog, info: &SegmentInfo, tenant: Option<&str>) -> Result<Self> {
-        let SegmentInfo { id, origin, .. } = info;
-        let to_object = |Part { path, content }| {
-            let tenant = tenant.unwrap_or(DEFAULT_TENANT);
-            Object { key: format!("events/tenant={tenant}/{path}.{SEGMENT}"), content }
-        };
-        let earlier = read_part_list(catalog, id)?;
-        let content = catalog.dir.read_sealed(id).map_err(reason)?;
-
-        let mut current = Vec::new();
-        let mut paths = BTreeSet::new();
-        if info.can_be_split() && content.starts_with(PARQUET_MAGIC) {
-            let file = SerializedFileReader::new(Bytes::from(content)).map_err(reason)?;
-            for part in partition::split(&file, id)? {
-                paths.insert(part.path.clone());
-                current.push(to_object(part));
-            }
-        } else {
-            let prefix = tenant.map_or_else(String::new, |name| format!("tenants/{name}/"));
-            current.push(Object { key: format!("{prefix}{origin}/{id}.{SEGMENT}"), content });
-        }
-
-        if !paths.is_subset(&earlier) {
-            let list = serde_json::to_vec(&(&earlier | &paths)).map_err(reason)?;
-            catalog.dir.write(id, PARTS, &list).map_err(reason)?;
-        }
-
-        let mut emptied = Vec::new();
-        for path in &earlier - &paths {
-            emptied.push(to_object(Part { path, content: partition::empty_part(info)? }));
-        }
-        Ok(Self { current, emptied })
+    /// Reads the outdated paths from the disk. Blocks.
+    pub fn new(catalog: &Catalog, info: SegmentInfo, tenant: Option<&str>) -> Result<Self> {
+        let outdated = catalog.outdated_paths(&info.id)?;
+        Ok(Self { info, tenant: tenant.map(str::to_owned), outdated })
     }
 
-    pub async fn send(&self, bucket: &Bucket) -> std::result::Result<(), BucketError> {
-        let current = self.current.chunks(CONCURRENT_REQUESTS);
-        for objects in current.chain(self.emptied.chunks(CONCURRENT_REQUESTS)) {
+    fn partitions(&self) -> String {
+        format!("events/tenant={}", self.tenant.as_deref().unwrap_or(DEFAULT_TENANT))
+    }
+
+    fn part_key(&self, path: &str) -> String {
+        format!("{}/{path}.{SEGMENT}", self.partitions())
+    }
+
+    fn whole_key(&self) -> String {
+        let SegmentInfo { id, origin, .. } = &self.info;
+        match &self.tenant {
+            Some(tenant) => format!("tenants/{tenant}/{origin}/{id}.{SEGMENT}"),
+            None => format!("{origin}/{id}.{SEGMENT}"),
+        }
+    }
+
+    /// Asks the bucket for the objects that a rewrite has outdated.
+    pub async fn find_outdated(&self, bucket: &impl Destination) -> Result<Sizes, BucketError> {
+        let mut found = Sizes::new();
+        if self.outdated.is_empty() {
+            return Ok(found);
+        }
+
+        let id = &self.info.id;
+        if self.info.whole_id().is_some() {
+            let start = match self.outdated.iter().find(|path| path.ends_with(id)) {
+                Some(path) => self.part_key(path),
+                // The rows of a mixed or reparsed part do not reveal its partition.
+                None => format!("{}/site=", self.partitions()),
+            };
+            return bucket.find(&start, &format!("/{id}.{SEGMENT}")).await;
+        }
+
+        let parts = self.outdated.iter().map(|path| self.part_key(path));
+        let keys: Vec<_> = parts.chain([self.whole_key()]).collect();
+        for keys in keys.chunks(CONCURRENT_REQUESTS) {
+            for sizes in join_all(keys.iter().map(|key| bucket.find(key, key))).await {
+                found.extend(sizes?);
+            }
+        }
+        Ok(found)
+    }
+
+    /// Makes the objects to write, given the `outdated` ones in the bucket. Blocks.
+    pub fn prepare(&self, catalog: &Catalog, mut outdated: Sizes) -> Result<Stages> {
+        let id = &self.info.id;
+        let mut stages = Stages::new();
+        let mut add = |stage, key, content| {
+            stages.entry(stage).or_default().push(Object { key, content });
+        };
+
+        if self.info.whole_id().is_some() {
+            for key in outdated.into_keys() {
+                add(Stage::Shrink, key, catalog.dir.read(id, SEGMENT).map_err(reason)?);
+            }
+            return Ok(stages);
+        }
+
+        let has_whole = outdated.remove(&self.whole_key()).is_some();
+        let mut needs_parts = !outdated.is_empty();
+        // Other holders only replace parts. Their vault key and their bucket may differ.
+        if catalog.is_origin(&self.info) {
+            let content = catalog.dir.read_sealed(id).map_err(reason)?;
+            needs_parts |= self.info.can_be_split() && content.starts_with(PARQUET_MAGIC);
+            if has_whole || !needs_parts {
+                add(Stage::Create, self.whole_key(), content);
+            }
+        }
+
+        if needs_parts {
+            for Part { path, content } in partition::split(&*catalog.open(id)?, id)? {
+                let key = self.part_key(&path);
+                let stage = match outdated.remove(&key) {
+                    None => Stage::Create,
+                    Some(size) if size < content.len() as u64 => Stage::Grow,
+                    Some(_) => Stage::Shrink,
+                };
+                add(stage, key, content);
+            }
+        }
+        for key in outdated.into_keys() {
+            add(Stage::Empty, key, partition::empty_part(&self.info)?);
+        }
+        Ok(stages)
+    }
+}
+
+/// Writes one stage after another, and stops at a failure.
+pub(crate) async fn send(bucket: &impl Destination, stages: Stages) -> Result<(), BucketError> {
+    for stage in stages.into_values() {
+        for objects in stage.chunks(CONCURRENT_REQUESTS) {
             // All requests are awaited, because an abandoned one could overwrite a later upload.
             for result in join_all(objects.iter().map(|object| put(bucket, object))).await {
                 result?;
             }
         }
-        Ok(())
     }
+    Ok(())
 }
 
 /// Writes an object. It tries twice, because a failure repeats the upload of the whole segment.
-async fn put(bucket: &Bucket, object: &Object) -> std::result::Result<(), BucketError> {
+async fn put(bucket: &impl Destination, object: &Object) -> Result<(), BucketError> {
     if bucket.put(&object.key, object.content.clone()).await.is_ok() {
         return Ok(());
     }
@@ -112,48 +179,50 @@ async fn put(bucket: &Bucket, object: &Object) -> std::result::Result<(), Bucket
     bucket.put(&object.key, object.content.clone()).await
 }
 
-/// Returns the paths of a segment's parts that may be in the bucket.
-fn read_part_list(catalog: &Catalog, id: &str) -> Result<BTreeSet<String>> {
-    let list = match catalog.dir.read(id, PARTS) {
-        Ok(json) => serde_json::from_slice(&json).map_err(reason),
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(BTreeSet::new()),
-        Err(error) => Err(reason(error)),
-    };
-    list.map_err(|error| {
-        format!(
-            "its .{PARTS} file is unreadable ({error}); delete the objects with this ID from the \
-             bucket, and then that file"
-        )
-    })
+enum Failure {
+    Segment(String),
+    /// A failure that the other segments would meet too.
+    Bucket(BucketError),
 }
 
 impl Archive {
-    /// Uploads the oldest own segment that is not in the bucket. Returns whether there was one.
+    /// Uploads the next segment that is absent or outdated. Returns whether there was one.
     pub(crate) async fn upload(self: &Arc<Self>) -> Result<bool> {
         let Some(config) = &self.deps.config.bucket else { return Ok(false) };
-        let info_if_due = |entry: &Entry| {
-            let is_own = entry.info.origin == self.deps.name;
-            (is_own && entry.info.is_sealed && !entry.is_in_bucket()).then(|| entry.info.clone())
-        };
 
         let mut result = Ok(false);
-        for info in self.catalog.select("", ATTEMPTS, info_if_due) {
+        for info in self.catalog.next_uploads() {
             let config = config.clone();
             let bucket = self.with_catalog(move |_| Bucket::new(&config).map_err(reason)).await?;
-
-            let SegmentInfo { id, rows, bytes, .. } = info.clone();
-            let transport = Arc::clone(&self.deps.transport);
-            let prepare = move |catalog: &_| Upload::prepare(catalog, &info, transport.tenant());
-            match self.with_catalog(prepare).await {
-                Ok(upload) => {
-                    upload.send(&bucket).await.map_err(reason)?;
-                    self.with_catalog(move |catalog| catalog.mark_uploaded(&id, rows, bytes))
-                        .await?;
+            match self.upload_segment(&bucket, info.clone()).await {
+                Ok(()) => {
+                    self.with_catalog(move |catalog| catalog.mark_uploaded(&info)).await?;
                     return Ok(true);
                 }
-                Err(error) => result = Err(format!("{id}: {error}")),
+                Err(Failure::Segment(error)) => result = Err(format!("{}: {error}", info.id)),
+                Err(Failure::Bucket(error)) => return Err(reason(error)),
             }
         }
         result
+    }
+
+    async fn upload_segment(
+        self: &Arc<Self>,
+        bucket: &Bucket,
+        info: SegmentInfo,
+    ) -> Result<(), Failure> {
+        // The holders of the whole segment replace its parts, and may have moved their rows.
+        if info.whole_id().is_some_and(|whole| self.inventory().held(None).contains(whole)) {
+            return Ok(());
+        }
+
+        let transport = Arc::clone(&self.deps.transport);
+        let start = move |catalog: &_| Upload::new(catalog, info, transport.tenant());
+        let upload = self.with_catalog(start).await.map_err(Failure::Segment)?;
+        let outdated = upload.find_outdated(bucket).await.map_err(Failure::Bucket)?;
+
+        let prepare = move |catalog: &_| upload.prepare(catalog, outdated);
+        let stages = self.with_catalog(prepare).await.map_err(Failure::Segment)?;
+        send(bucket, stages).await.map_err(Failure::Bucket)
     }
 }

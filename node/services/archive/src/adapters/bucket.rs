@@ -6,10 +6,12 @@ use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::client::{
     HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpService,
 };
+use object_store::list::{PaginatedListOptions, PaginatedListStore as _};
 use object_store::path::Path;
 use object_store::{
     ClientOptions, Error, GetOptions, ObjectStore as _, ObjectStoreExt as _, RetryConfig,
 };
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// The time for one request, which holds one segment.
@@ -48,6 +50,8 @@ pub enum BucketError {
     Key(object_store::path::Error),
     #[error(transparent)]
     Store(Error),
+    #[error("replacing outdated objects needs the right to list the bucket: {0}")]
+    List(Error),
 }
 
 /// A prefix in a bucket.
@@ -89,11 +93,6 @@ impl Bucket {
         Ok(Self { store, prefix: prefix.to_owned() })
     }
 
-    pub async fn put(&self, name: &str, content: Vec<u8>) -> Result<(), BucketError> {
-        let path = format!("{}/{name}", self.prefix).into();
-        self.store.put(&path, content.into()).await.map(drop).map_err(BucketError::Store)
-    }
-
     /// Passes every object under the prefix to `visit`, without holding the listing in memory.
     pub async fn list(&self, mut visit: impl FnMut(StoredObject)) -> Result<(), BucketError> {
         let prefix = Path::parse(&self.prefix).map_err(BucketError::Key)?;
@@ -123,6 +122,49 @@ impl Bucket {
             Err(Error::Precondition { .. }) => Ok(Download::Replaced),
             Err(Error::PermissionDenied { .. }) => Ok(Download::Denied),
             Err(error) => Err(BucketError::Store(error)),
+        }
+    }
+}
+
+/// The sizes of objects, by their keys.
+pub(crate) type Sizes = BTreeMap<String, u64>;
+
+/// The operations that uploads need. Keys are relative to the configured prefix.
+pub(crate) trait Destination {
+    async fn put(&self, key: &str, content: Vec<u8>) -> Result<(), BucketError>;
+
+    /// Lists the objects whose keys begin with `start`, and returns those that end with `end`.
+    async fn find(&self, start: &str, end: &str) -> Result<Sizes, BucketError>;
+}
+
+impl Destination for Bucket {
+    async fn put(&self, key: &str, content: Vec<u8>) -> Result<(), BucketError> {
+        let path = format!("{}/{key}", self.prefix).into();
+        self.store.put(&path, content.into()).await.map(drop).map_err(BucketError::Store)
+    }
+
+    async fn find(&self, start: &str, end: &str) -> Result<Sizes, BucketError> {
+        let root = Path::from(self.prefix.as_str());
+        let start = Path::from(format!("{}/{start}", self.prefix));
+
+        let mut found = Sizes::new();
+        let mut page_token = None;
+        loop {
+            let options = PaginatedListOptions { page_token, ..PaginatedListOptions::default() };
+            let page = self.store.list_paginated(Some(start.as_ref()), options).await;
+            let page = page.map_err(BucketError::List)?;
+            for object in page.result.objects {
+                let Some(names) = object.location.prefix_match(&root) else { continue };
+                let key = String::from(names.collect::<Path>());
+                if key.ends_with(end) {
+                    found.insert(key, object.size);
+                }
+            }
+
+            page_token = page.page_token;
+            if page_token.is_none() {
+                return Ok(found);
+            }
         }
     }
 }

@@ -21,8 +21,8 @@ pub(crate) const PENDING: &str = "pending";
 /// Marks a segment that is in the bucket.
 pub(crate) const UPLOADED: &str = "uploaded";
 
-/// Lists the parts of a segment that may be in the bucket.
-pub(crate) const PARTS: &str = "parts";
+/// Lists the parts of a segment that a rewrite has outdated in the bucket.
+pub(crate) const OUTDATED: &str = "outdated";
 
 /// Holds the digest of the erasures that were last applied to a segment.
 pub(crate) const CHECKED: &str = "checked";

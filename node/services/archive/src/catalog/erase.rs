@@ -55,16 +55,11 @@ impl Catalog {
     }
 
     /// Returns the number of closed journals and of segments that may hold erased records.
-    pub fn unchecked(&self, has_bucket: bool) -> usize {
+    pub fn unchecked(&self) -> usize {
         let state = lock(&self.state);
-        // The bucket keeps the erased records until the node that received them uploads the
-        // rewritten segment. `checked` is 0 for a segment to which no erasure has been applied.
-        let awaits_upload = |entry: &Entry| {
-            has_bucket
-                && entry.checked != 0
-                && !entry.is_in_bucket()
-                && entry.info.origin == self.node
-        };
+        // The bucket keeps the erased records until the rewritten segment is uploaded. `checked` is
+        // 0 for a segment to which no erasure has been applied.
+        let awaits_upload = |entry: &Entry| entry.checked != 0 && self.awaits_upload(entry);
         let awaits_rewrite = |entry: &Entry| !entry.is_open && state.filter(entry).is_some();
 
         let due =

@@ -1,15 +1,105 @@
 //! Tests of the objects in a bucket.
 
-use super::{NOW, encode, open, rows};
+use super::{NOW, encode, rows};
+use crate::adapters::bucket::{BucketError, Destination, Sizes};
 use crate::catalog::Catalog;
 use crate::fanout::assign;
 use crate::frame::JournalKind;
 use crate::segment::SegmentInfo;
 use crate::segment::partition::MAX_PARTITIONS;
-use crate::upload::{Object, Upload};
+use crate::upload::{Object, Upload, send};
 use erasure::{Erasures, Subject};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
+use vault::{MasterKeys, Policy, Scope, Vault};
+
+#[derive(Default)]
+struct MemoryBucket {
+    objects: RefCell<BTreeMap<String, Vec<u8>>>,
+    /// Makes the writes of all keys with this text fail.
+    refused: Option<&'static str>,
+}
+
+impl Destination for MemoryBucket {
+    async fn put(&self, key: &str, content: Vec<u8>) -> Result<(), BucketError> {
+        if self.refused.is_some_and(|text| key.contains(text)) {
+            return Err(BucketError::HttpClient { reason: "refused".into() });
+        }
+        self.objects.borrow_mut().insert(key.to_owned(), content);
+        Ok(())
+    }
+
+    async fn find(&self, start: &str, end: &str) -> Result<Sizes, BucketError> {
+        let found = self.below(start).into_iter().filter(|object| object.key.ends_with(end));
+        Ok(found.map(|object| (object.key, object.content.len() as u64)).collect())
+    }
+}
+
+impl MemoryBucket {
+    async fn of(catalog: &Catalog) -> Self {
+        let bucket = Self::default();
+        bucket.update(catalog).await.unwrap();
+        bucket
+    }
+
+    async fn update(&self, catalog: &Catalog) -> Result<(), BucketError> {
+        for info in catalog.next_uploads() {
+            let upload = Upload::new(catalog, info.clone(), None).unwrap();
+            let outdated = upload.find_outdated(self).await?;
+            send(self, upload.prepare(catalog, outdated).unwrap()).await?;
+            catalog.mark_uploaded(&info).unwrap();
+        }
+        assert_eq!(catalog.unchecked(), 0);
+        Ok(())
+    }
+
+    fn below(&self, start: &str) -> Vec<Object> {
+        let all = self.objects.borrow().clone();
+        let objects = all.into_iter().map(|(key, content)| Object { key, content });
+        objects.filter(|object| object.key.starts_with(start)).collect()
+    }
+
+    fn texts(&self, start: &str) -> Vec<String> {
+        texts(&restore(tempfile::tempdir().unwrap().path(), &self.below(start)))
+    }
+}
+
+fn open_as(node: &str, dir: &Path) -> Catalog {
+    let mut catalog = Catalog::new(dir.to_owned(), node.into(), 32 << 20, Default::default());
+    catalog.has_bucket = true;
+    catalog.load().unwrap();
+    catalog
+}
+
+fn open(dir: &Path) -> Catalog {
+    open_as("eu-1", dir)
+}
+
+fn encrypt(dir: &Path) -> Arc<Vault> {
+    let keys = MasterKeys::parse(&vault::generate_key()).unwrap();
+    Vault::mount(&[dir.into()], Policy { keys, scope: Scope::All, ..Policy::default() })
+}
+
+fn erase_mallory(catalog: &Catalog) {
+    let before = texts(catalog).len();
+    catalog.set_erasures(Arc::new(Erasures::only(&Subject::new("mallory").unwrap())));
+    while catalog.erase_next().unwrap() {}
+    assert_eq!(texts(catalog).len(), before - 1);
+}
+
+/// Returns a record that moves to another partition by [`add_parser`], if `app` is `till`.
+fn sale(app: &str, user: &str) -> String {
+    format!("{}\n", serde_json::json!({ "app": app, "time": "2026-01-02T08:00:00Z", "who": user }))
+}
+
+fn add_parser(catalog: &Catalog) {
+    let till = "name: till\ndescription: A till.\nlogsource: {product: till, service: till}\n\
+        reader: json\nmatch: {app: till}\nmap: {time: time}\nevents: [{class: generic}]\n";
+    let parsers = parsers::Parsers::new(vec![parsers::Parser::from_yaml(till).unwrap()]);
+    while catalog.reparse_next(&parsers).unwrap() {}
+}
 
 fn record(channel: &str, day: u32, user: &str) -> String {
     let time = format!("2026-01-{day:02}T08:00:00Z");
@@ -39,8 +129,9 @@ fn infos(catalog: &Catalog) -> Vec<SegmentInfo> {
     catalog.select_all(|entry| Some(entry.info.clone()))
 }
 
-fn prepare(catalog: &Catalog) -> Upload {
-    Upload::prepare(catalog, &infos(catalog)[0], Some("acme")).unwrap()
+fn prepare(catalog: &Catalog) -> Vec<Object> {
+    let upload = Upload::new(catalog, infos(catalog).remove(0), Some("acme")).unwrap();
+    upload.prepare(catalog, Sizes::new()).unwrap().into_values().flatten().collect()
 }
 
 /// Copies objects into the archive at `dir`, as an operator does.
@@ -62,7 +153,7 @@ fn texts(catalog: &Catalog) -> Vec<String> {
 fn segment_is_split_by_log_and_day() {
     let temp = tempfile::tempdir().unwrap();
     let catalog = sealed(temp.path(), &interleaved_log());
-    let objects = prepare(&catalog).current;
+    let objects = prepare(&catalog);
 
     let expected = ["security/day=2026-01-02", "security/day=2026-01-03", "system/day=2026-01-02"];
     assert_eq!(
@@ -76,7 +167,7 @@ fn segment_is_split_by_log_and_day() {
 fn restored_parts_are_searched_once_beside_their_copies_and_their_segment() {
     let temp = tempfile::tempdir().unwrap();
     let catalog = sealed(temp.path(), &interleaved_log());
-    let parts = infos(&restore(&temp.path().join("restored"), &prepare(&catalog).current));
+    let parts = infos(&restore(&temp.path().join("restored"), &prepare(&catalog)));
 
     for (restored, other) in [(&parts[..], parts.clone()), (&parts[..1], infos(&catalog))] {
         let tasks = assign(vec![("eu-1", restored.to_vec()), ("eu-2", other)]);
@@ -85,20 +176,102 @@ fn restored_parts_are_searched_once_beside_their_copies_and_their_segment() {
     }
 }
 
-#[test]
-fn erasure_empties_a_part_that_was_uploaded_before_a_crash() {
+#[tokio::test]
+async fn erasure_empties_a_part_after_a_restart() {
     let temp = tempfile::tempdir().unwrap();
-    let bucket = temp.path().join("bucket");
-    restore(&bucket, &prepare(&sealed(temp.path(), &interleaved_log())).current);
+    let bucket = MemoryBucket::of(&sealed(temp.path(), &interleaved_log())).await;
+    erase_mallory(&open(temp.path()));
 
     let catalog = open(temp.path());
-    catalog.set_erasures(Arc::new(Erasures::only(&Subject::new("mallory").unwrap())));
-    assert_eq!(catalog.erase_next(), Ok(true));
-    assert_eq!(texts(&catalog).len(), 3);
+    assert_eq!(catalog.unchecked(), 1);
+    bucket.update(&catalog).await.unwrap();
+    assert_eq!(bucket.texts(""), texts(&catalog));
+    assert!(open(temp.path()).next_uploads().is_empty());
+}
 
-    let upload = prepare(&catalog);
-    restore(&bucket, &upload.current);
-    assert_eq!(texts(&restore(&bucket, &upload.emptied)), texts(&catalog));
+#[tokio::test]
+async fn holder_of_a_copy_replaces_parts_only_in_a_bucket_that_has_them() {
+    let temp = tempfile::tempdir().unwrap();
+    let origin = sealed(temp.path(), &interleaved_log());
+    let id = infos(&origin).remove(0).id;
+
+    for (bucket, records) in [(MemoryBucket::of(&origin).await, 3), (MemoryBucket::default(), 0)] {
+        let dir = tempfile::tempdir().unwrap();
+        std::fs::copy(origin.dir.path(&id, "parquet"), dir.path().join(format!("{id}.parquet")))
+            .unwrap();
+        let holder = open_as("eu-2", dir.path());
+        erase_mallory(&holder);
+        bucket.update(&holder).await.unwrap();
+        assert_eq!(bucket.texts("").len(), records);
+    }
+}
+
+#[tokio::test]
+async fn erasure_of_a_restored_part_reaches_the_bucket() {
+    for log in [interleaved_log(), sale("till", "ann") + &sale("till", "mallory")] {
+        let temp = tempfile::tempdir().unwrap();
+        let bucket = MemoryBucket::of(&sealed(temp.path(), &log)).await;
+        let restored = restore(&temp.path().join("restored"), &bucket.below(""));
+        add_parser(&restored);
+        bucket.update(&restored).await.unwrap();
+
+        erase_mallory(&restored);
+        bucket.update(&restored).await.unwrap();
+        assert_eq!(bucket.texts(""), texts(&restored));
+    }
+}
+
+#[tokio::test]
+async fn erasure_reaches_a_whole_object_after_encryption_has_ended() {
+    let temp = tempfile::tempdir().unwrap();
+    let catalog = sealed(temp.path(), &interleaved_log());
+    let vault = encrypt(temp.path());
+    let bucket = MemoryBucket::of(&catalog).await;
+    drop(vault);
+
+    erase_mallory(&catalog);
+    bucket.update(&catalog).await.unwrap();
+    assert_eq!(bucket.texts("eu-1/"), texts(&catalog));
+}
+
+#[tokio::test]
+async fn erasure_keeps_the_other_records_in_parts_from_before_encryption() {
+    let temp = tempfile::tempdir().unwrap();
+    let catalog = sealed(temp.path(), &interleaved_log());
+    let bucket = MemoryBucket::of(&catalog).await;
+    let _vault = encrypt(temp.path());
+
+    erase_mallory(&catalog);
+    bucket.update(&catalog).await.unwrap();
+    assert_eq!(bucket.texts("events/"), texts(&catalog));
+}
+
+#[tokio::test]
+async fn erasure_leaves_an_encrypted_segment_whole() {
+    let temp = tempfile::tempdir().unwrap();
+    let _vault = encrypt(temp.path());
+    let catalog = sealed(temp.path(), &interleaved_log());
+    let bucket = MemoryBucket::of(&catalog).await;
+
+    erase_mallory(&catalog);
+    bucket.update(&catalog).await.unwrap();
+    let objects = bucket.below("");
+    assert!(objects.iter().all(|object| object.content.starts_with(b"WFSEAL")));
+    assert_eq!(texts(&restore(&temp.path().join("restored"), &objects)), texts(&catalog));
+}
+
+#[tokio::test]
+async fn record_stays_in_its_old_part_until_the_new_one_is_written() {
+    let temp = tempfile::tempdir().unwrap();
+    let catalog = sealed(temp.path(), &(sale("till", "ann") + &sale("shop", "ben")));
+    let mut bucket = MemoryBucket::of(&catalog).await;
+    add_parser(&catalog);
+
+    for refused in [Some("log=till"), None] {
+        bucket.refused = refused;
+        assert_eq!(bucket.update(&catalog).await.is_ok(), refused.is_none());
+        assert_eq!(bucket.texts(""), texts(&catalog));
+    }
 }
 
 #[test]
@@ -107,7 +280,7 @@ fn flood_of_logs_makes_a_bounded_number_of_objects_with_all_records() {
     let flood: String =
         (0..MAX_PARTITIONS + 9).map(|number| record(&format!("a{number}"), 2, "eve")).collect();
     let catalog = sealed(temp.path(), &(flood + &interleaved_log()));
-    let objects = prepare(&catalog).current;
+    let objects = prepare(&catalog);
 
     assert_eq!(objects.len(), MAX_PARTITIONS + 1);
     assert!(objects.iter().any(|object| object.key.contains("log=security/day=2026-01-02")));
@@ -120,7 +293,7 @@ fn segment_of_version_1_keeps_its_key() {
     let content = include_bytes!("../../fixtures/1.parquet");
     std::fs::write(temp.path().join("1.parquet"), content).unwrap();
 
-    let [object] = &prepare(&open(temp.path())).current[..] else { panic!("it was split") };
+    let [object] = &prepare(&open(temp.path()))[..] else { panic!("it was split") };
     assert_eq!(object.key, "tenants/acme/eu-1/1.parquet");
     assert_eq!(object.content, content);
 }
