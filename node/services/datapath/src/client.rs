@@ -24,7 +24,7 @@ use crate::message::{
 use cluster::transport::Transport;
 use domain::limits::LATE_SECONDS;
 use domain::{Text, Timestamp};
-use futures_util::future::join_all;
+use futures_util::future::{join, join_all};
 use host::ReadError;
 use host::clock::{Clock as _, SystemClock};
 use host::read::CHUNK_BYTES;
@@ -32,6 +32,7 @@ use parsers::DecoderOptions;
 use std::collections::BTreeMap;
 use std::pin::{Pin, pin};
 use std::time::Duration;
+use tokio::task::yield_now;
 use tokio::time::{Sleep, sleep};
 
 /// The time a node has to report its progress.
@@ -188,6 +189,7 @@ impl<'a> IngestClient<'a> {
             return Ok(RoundOutcome::default());
         }
 
+        self.resume_stream(logs);
         if self.choose_stream(logs).is_none() && logs.iter().any(|log| log.is_undecoded()) {
             for log in logs {
                 log.stop_streaming();
@@ -271,7 +273,10 @@ impl<'a> IngestClient<'a> {
         logs: &mut [&mut LogBuffer],
     ) -> Result<Vec<(usize, AppendResult)>, Error> {
         let now = SystemClock::start().wall();
-        self.is_zone_configured = logs.iter().any(|log| log.is_zone_configured());
+        let streamed = self.choose_stream(logs);
+        // A stream needs no mark, because its options say the same.
+        self.is_zone_configured =
+            streamed.is_none() && logs.iter().any(|log| log.is_zone_configured());
 
         if let Some(site) = &mut self.site {
             // Tell the node which records it has already analyzed as a sorted stream.
@@ -279,7 +284,7 @@ impl<'a> IngestClient<'a> {
             site.sorted_until =
                 repeating.map(|log| (log.source.as_str().into(), log.sorted_until)).collect();
         }
-        if let Some(index) = self.choose_stream(logs) {
+        if let Some(index) = streamed {
             return Ok(vec![(index, self.stream(logs[index], now).await?)]);
         }
         if let Some(site) = &self.site {
@@ -330,7 +335,8 @@ impl<'a> IngestClient<'a> {
             let Some(body) = multi_source::request(logs, &lengths, self.durability, now) else {
                 continue;
             };
-            let result = match self.call(body).await {
+            let (response, ()) = join(self.call(body), refill(logs, &lengths)).await;
+            let result = match response {
                 Ok(DataResponse::MultiAppend(outcomes)) => {
                     return Ok(results_by_log(lengths, outcomes));
                 }
@@ -435,6 +441,17 @@ impl<'a> IngestClient<'a> {
             Ok(other) => format!("unexpected response: {other:?}"),
         };
         AppendResult::Failed(format!("{}: {reason}", self.address()))
+    }
+}
+
+/// Decodes the records that will replace those of a request, while the node works on it.
+async fn refill(logs: &mut [&mut LogBuffer], lengths: &BTreeMap<usize, usize>) {
+    for (&index, &length) in lengths {
+        while logs[index].can_decode_backlog(length) {
+            // The request is sent by this task too.
+            yield_now().await;
+            logs[index].decode_backlog_chunk();
+        }
     }
 }
 

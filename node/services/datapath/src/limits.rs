@@ -42,6 +42,10 @@ pub const MAX_STREAM_PARTS: usize = 3;
 /// The time for which a stream waits for its next request. A sender only reads a chunk meanwhile.
 pub const STREAM_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// The lowest quota, in records per second, that allows streams. It pays for all parts in flight
+/// within three seconds, so that a stream does not expire while its sender is delayed.
+pub const MIN_STREAM_QUOTA: u64 = MAX_PART_EVENTS as u64;
+
 /// Sources per request, equal to the number of logs that are merged by time.
 pub const MAX_SOURCES_PER_REQUEST: usize = 64;
 

@@ -4,8 +4,10 @@
 //! ownership, such as a site, and the *ledger* records which ranges of each source have verdicts.
 
 pub(crate) mod events;
+mod stream_options;
 
 pub use super::split::OwnerBatch;
+pub use stream_options::StreamOptions;
 
 use super::limits::{MAX_PART_EVENTS, MAX_QUARANTINE_SAMPLES};
 use super::priority::Priority;
@@ -248,11 +250,10 @@ pub enum DataRequest {
 }
 
 impl DataRequest {
-    /// Returns the decoder options of each log in the request.
+    /// Returns the decoder options of each log in an append.
     pub fn options_mut(&mut self) -> Vec<&mut parsers::DecoderOptions> {
         match self {
             Self::Append { options, .. } => vec![options],
-            Self::OpenStream(start) => vec![&mut start.options],
             Self::MultiAppend { pieces, .. } => {
                 pieces.iter_mut().map(|section| &mut section.options).collect()
             }
@@ -337,8 +338,10 @@ pub struct SourceSection {
 #[derive(Debug, Serialize, Deserialize)]
 pub struct StreamStart {
     pub source: Text,
-    pub options: parsers::DecoderOptions,
+    pub options: StreamOptions,
     pub at: Option<Box<parsers::Checkpoint>>,
+    /// The time of another log's next batch. The stream ends before a batch that is not earlier.
+    pub until: Option<Timestamp>,
 }
 
 /// The place of a payload in a stream. An empty payload only asks for the stream's progress.

@@ -45,6 +45,19 @@ impl SourceKey {
 struct Monitor {
     quality: QualityMonitor,
     fields: FieldCounts,
+    /// The offset up to which streams have delivered the log.
+    streamed_until: u64,
+}
+
+impl Monitor {
+    fn observe_log(&mut self, batches: &[PositionedBatch]) {
+        for PositionedBatch { batch, start } in batches {
+            if *start >= self.streamed_until {
+                self.quality.observe(batch);
+                self.fields.observe(batch);
+            }
+        }
+    }
 }
 
 #[derive(Clone, Default)]
@@ -101,13 +114,17 @@ impl SourceQuality {
     /// Checks the next batches of one log.
     pub fn observe_log(&self, sender: &str, log: &str, batches: &[PositionedBatch]) {
         if !batches.is_empty() {
-            self.update(sender, Some(log), |monitor| {
-                for PositionedBatch { batch, .. } in batches {
-                    monitor.quality.observe(batch);
-                    monitor.fields.observe(batch);
-                }
-            });
+            self.update(sender, Some(log), |monitor| monitor.observe_log(batches));
         }
+    }
+
+    /// Checks batches of a stream. They are not acknowledged yet, and are skipped if they return.
+    pub fn observe_streamed(&self, sender: &str, log: &str, batches: &[PositionedBatch]) {
+        let Some(last) = batches.last() else { return };
+        self.update(sender, Some(log), |monitor| {
+            monitor.observe_log(batches);
+            monitor.streamed_until = monitor.streamed_until.max(last.batch.end_offset);
+        });
     }
 
     /// Checks batches of a pushed request, which may mix the logs of many hosts.
@@ -189,5 +206,28 @@ impl Reporter for SourceQuality {
     fn health(&self, out: &mut HealthDetails) {
         out.data_quality.extend(self.issues());
         out.missing_fields.extend(self.missing_fields());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::client::decoder;
+
+    #[test]
+    fn resent_part_of_a_stream_is_checked_once() {
+        let line = "Jan 10 10:00:00 gate sshd[1]: Failed password for root from 10.1.0.7 port 22\n";
+        let mut decoder = decoder(&parsers::DecoderOptions::default(), None);
+        decoder.push(line.repeat(200).as_bytes());
+        let mut batch = decoder.flush_batch().unwrap();
+        for event in &mut batch.events {
+            event.user = None;
+        }
+        let batches = [PositionedBatch { batch, start: 0 }];
+
+        let quality = SourceQuality::default();
+        quality.observe_streamed("ann", "auth", &batches);
+        quality.observe_log("ann", "auth", &batches);
+        assert_eq!(quality.missing_fields()[0].events, 200);
     }
 }

@@ -8,6 +8,7 @@
 //! as unreadable and keep an excerpt. A log that is out of order is first sent as a *sorted stream*
 //! of decoded events, and then *repeated* as it is, only to be counted and archived.
 
+mod resumption;
 mod undecoded;
 
 use crate::limits::{CHUNK_BYTES, MAX_APPEND_BYTES, MAX_QUARANTINE_SAMPLES, MAX_RECORD_BYTES};
@@ -19,6 +20,7 @@ use host::{END_BYTES, Fingerprint, read};
 use parsers::{Checkpoint, Decoder, DecoderOptions, TimeSettings};
 use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
+use resumption::StreamBackoff;
 use std::collections::{BTreeMap, VecDeque};
 use undecoded::{Backlog, StreamState};
 
@@ -69,12 +71,14 @@ pub(super) struct BatchEnd {
     latest: Option<Timestamp>,
     /// `None` in a sorted stream, whose events are already decoded.
     pub settings: Option<TimeSettings>,
+    kinds: UntypedCounts,
 }
 
 /// The send buffer of one log.
 pub struct LogBuffer {
     pub source: String,
     pub sent: SendProgress,
+    /// The untyped events that were acknowledged in this run.
     pub kinds: UntypedCounts,
     /// Records too long for any request since the caller last reset this. No node counts them.
     pub skipped: u64,
@@ -96,6 +100,9 @@ pub struct LogBuffer {
     sorted_batches: Option<u64>,
     /// Present while decoding is left to the node. All bytes are then in `backlog`.
     stream: Option<StreamState>,
+    backoff: StreamBackoff,
+    /// Whether the log is a finished file, whose bytes pass through `backlog`.
+    reads_ahead: bool,
     backlog: Backlog,
 }
 
@@ -118,6 +125,8 @@ impl LogBuffer {
             ended: false,
             sorted_batches: None,
             stream: None,
+            backoff: StreamBackoff::default(),
+            reads_ahead: false,
             backlog: Backlog::default(),
         }
     }
@@ -150,7 +159,8 @@ impl LogBuffer {
         *number += 1;
 
         let offset = self.sent.offset() + self.buffer.len() as u64;
-        self.ends.push_back(BatchEnd { offset, events, start_time, latest, settings: None });
+        let kinds = UntypedCounts::default();
+        self.ends.push_back(BatchEnd { offset, events, start_time, latest, settings: None, kinds });
         Ok(())
     }
 
@@ -159,10 +169,12 @@ impl LogBuffer {
     }
 
     pub fn wants_more(&self) -> bool {
-        if let Some(stream) = &self.stream {
-            return stream.wants_more(&self.backlog);
-        }
-        !self.ended && (self.ends.is_empty() || self.buffer.len() < CHUNK_BYTES)
+        !self.ended && if self.reads_ahead { self.has_room_in_backlog() } else { self.has_room(0) }
+    }
+
+    /// Returns whether more should be decoded, given that the first `in_flight` bytes will leave.
+    fn has_room(&self, in_flight: usize) -> bool {
+        self.ends.is_empty() || self.buffer.len() < CHUNK_BYTES + in_flight
     }
 
     /// Returns whether there is anything to send.
@@ -216,10 +228,15 @@ impl LogBuffer {
 
     /// Appends bytes. Call it with one chunk each time the buffer [wants more](Self::wants_more).
     pub fn push(&mut self, bytes: &[u8]) {
-        if self.is_undecoded() {
-            return self.backlog.bytes.extend(bytes);
+        if self.reads_ahead {
+            self.backlog.bytes.extend(bytes);
+            self.decode_backlog();
+        } else {
+            self.decode(bytes);
         }
+    }
 
+    fn decode(&mut self, bytes: &[u8]) {
         let mut rest = bytes;
         while !rest.is_empty() {
             if self.skipping {
@@ -244,24 +261,27 @@ impl LogBuffer {
 
     /// Makes all complete records available for sending, even if their batch is not full.
     pub fn flush(&mut self) {
-        self.decode_ahead(true);
+        // During a stream, the decoder's unfinished batch refers to bytes that are gone.
+        if !self.is_undecoded() {
+            self.decode_ahead(true);
+        }
     }
 
     /// Ends the log. An unterminated last line counts as a record.
     pub fn end(&mut self) {
-        if self.is_undecoded() {
-            return self.end_undecoded(LogEnd::Whole);
-        }
-        self.lookahead.finish();
-        // The end of the input also ends a record that is being skipped.
-        self.skip_oversized(&[]);
-        self.end_after_complete_records();
+        self.end_backlog(LogEnd::Whole);
     }
 
     /// Ends the log, and leaves an unterminated last line unsent.
     pub fn end_after_complete_records(&mut self) {
-        if self.is_undecoded() {
-            return self.end_undecoded(LogEnd::Growing);
+        self.end_backlog(LogEnd::Growing);
+    }
+
+    fn decode_end(&mut self, end: LogEnd) {
+        if end == LogEnd::Whole {
+            self.lookahead.finish();
+            // The end of the input also ends a record that is being skipped.
+            self.skip_oversized(&[]);
         }
         self.decode_ahead(true);
         self.ended = true;
@@ -321,13 +341,15 @@ impl LogBuffer {
             if batch.end_offset <= self.sent.offset() {
                 continue;
             }
-            self.kinds.observe(&batch);
+            let mut kinds = UntypedCounts::default();
+            kinds.observe(&batch);
             self.ends.push_back(BatchEnd {
                 offset: batch.end_offset,
                 events: batch.events.len(),
                 start_time: batch.merge_time(),
                 latest: batch.latest(),
                 settings: self.lookahead.time_settings(),
+                kinds,
             });
         }
     }
@@ -361,7 +383,9 @@ impl LogBuffer {
         if advanced > 0 {
             self.sent.tail = Fingerprint::from_tail(&self.buffer[..advanced]);
             self.buffer.drain(..advanced);
-            while self.ends.pop_front_if(|end| end.offset <= offset).is_some() {}
+            while let Some(end) = self.ends.pop_front_if(|end| end.offset <= offset) {
+                self.kinds.add(end.kinds);
+            }
             self.decode_backlog();
         }
         advanced > 0
@@ -500,6 +524,7 @@ mod tests {
             let mut log = log(&DecoderOptions::default());
             text.as_bytes().chunks(chunk).for_each(|bytes| log.push(bytes));
             log.end();
+            assert!(log.acknowledge(respond(&log, None)) && log.is_done());
             let unknown = log.kinds.unsupported(&RuleSet::built_in());
             assert_eq!((unknown.len(), unknown[0].1), (1, 3), "{unknown:?}");
         }

@@ -104,7 +104,7 @@ impl Ingest {
         let Some(rate) = self.view.quotas().map(|quotas| quotas.records_per_second) else {
             return Ok(());
         };
-        let received = self.stats.received();
+        let received = self.stats.received() + self.streams.abandoned_records();
         let now = self.local.engine.clock.now();
         if lock(&self.quota).delay(received, rate, now).is_zero() || is_live(Mutant::QuotaIgnored) {
             return Ok(());

@@ -17,13 +17,13 @@ mod decoding;
 
 use super::{Ingest, check_names};
 use crate::limits::{
-    APPEND_TIMEOUT, CHUNK_BYTES, MAX_STREAM_PARTS, MAX_STREAMS, STREAM_IDLE_TIMEOUT,
+    APPEND_TIMEOUT, CHUNK_BYTES, MAX_STREAM_PARTS, MAX_STREAMS, MIN_STREAM_QUOTA,
+    STREAM_IDLE_TIMEOUT,
 };
 use crate::message::{DataResponse, SiteChoice, StreamChunk, StreamProgress, StreamStart};
 use analysis::{Destination, PartQueue};
 use decoding::StreamDecoder;
 use domain::lock;
-use parsers::DecoderOptions;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -50,6 +50,7 @@ pub struct Streams {
     idle: Arc<Mutex<BTreeMap<u64, IdleStream>>>,
     slots: Arc<Semaphore>,
     next_id: AtomicU64,
+    abandoned_records: Arc<AtomicU64>,
 }
 
 impl Default for Streams {
@@ -58,11 +59,18 @@ impl Default for Streams {
             idle: Arc::default(),
             slots: Arc::new(Semaphore::new(MAX_STREAMS)),
             next_id: AtomicU64::new(0),
+            abandoned_records: Arc::default(),
         }
     }
 }
 
 impl Streams {
+    /// Returns the number of records in parts that were started but never acknowledged. A quota
+    /// must count them, because they may have been analyzed.
+    pub fn abandoned_records(&self) -> u64 {
+        self.abandoned_records.load(Ordering::Relaxed)
+    }
+
     fn put(&self, id: u64, stream: Box<Stream>) {
         let idle = Arc::downgrade(&self.idle);
         let mut expiry = JoinSet::new();
@@ -98,14 +106,21 @@ impl Ingest {
         site: Option<SiteChoice>,
         start: StreamStart,
     ) -> DataResponse {
-        let StreamStart { source, options, at } = start;
+        let StreamStart { source, options, at, until } = start;
         if let Err(reason) = check_names([&source].into_iter()) {
             return DataResponse::Refused(reason);
         }
-        // A quota counts acknowledged records, so the parts in flight would exceed it.
-        let Some(site) = site.filter(|_| self.view.quotas().is_none()) else {
-            return DataResponse::Refused("a stream needs a site and no quota".into());
+        let Some(site) = site else {
+            return DataResponse::Refused("a stream needs a site".into());
         };
+        if self.view.quotas().is_some_and(|quotas| quotas.records_per_second < MIN_STREAM_QUOTA) {
+            return DataResponse::Refused("the quota is too low for a stream".into());
+        }
+        let options = match options.resolve(self.rules.current().parsers().clone()) {
+            Ok(options) => options,
+            Err(error) => return DataResponse::Refused(error.to_string()),
+        };
+
         let target = match self.wait_for_local_target(&site).await {
             Ok(Some(target)) => target,
             Ok(None) => return DataResponse::Refused("other nodes analyze this site".into()),
@@ -115,11 +130,10 @@ impl Ingest {
             return DataResponse::Refused("this node has too many streams".into());
         };
 
-        let options = DecoderOptions { parsers: self.rules.current().parsers().clone(), ..options };
         let stream = Stream {
             destination: Arc::new(Destination { sender, source, site, target }),
-            decoder: StreamDecoder::new(options, at.as_deref()),
-            parts: PartQueue::default(),
+            decoder: StreamDecoder::new(options, at.as_deref(), until),
+            parts: PartQueue::new(Arc::clone(&self.streams.abandoned_records)),
             _slot: slot,
         };
         let id = self.streams.next_id.fetch_add(1, Ordering::Relaxed);
@@ -168,7 +182,10 @@ impl Ingest {
         // The sender can do nothing until a part finishes. If that takes long, as it does while
         // models are trained, the sender asks again and the work continues.
         if !decoder.wants_more() {
-            let _is_slow = timeout(APPEND_TIMEOUT, parts.wait()).await.is_err();
+            // The archive takes a slow analysis as a sign of overload. It times only the oldest
+            // part, because the others also wait for their own stream.
+            let analysis = timeout(APPEND_TIMEOUT, parts.wait());
+            let _is_slow = self.archive_during(Some(&destination.site), &[], analysis).await;
         }
 
         let Destination { sender, source, site, .. } = &**destination;

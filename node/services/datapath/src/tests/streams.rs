@@ -3,6 +3,7 @@
 use super::*;
 use crate::client::{IngestClient, LogBuffer};
 use crate::message::{DataRequest, DataResponse, SiteChoice, StreamChunk, StreamStart};
+use coordination::control_log::tenants::Quotas;
 use host::Fingerprint;
 use parsers::DecoderOptions;
 
@@ -36,12 +37,15 @@ impl<'a> Sender<'a> {
         let mut client = IngestClient::new(transport, Vec::new(), Durability::Local, HANG_TIMEOUT);
         let nodes = nodes.iter().map(ToString::to_string).collect();
         client.set_destination(nodes, Some(SiteChoice::new("eu")));
-        let mut log = LogBuffer::new("auth".into(), &options(), SendProgress::default());
-        log.allow_streaming();
+        let log = file_buffer("auth", &options());
         Self { client, log, unread: text.chunks(100_003), streamed: 0 }
     }
 
     async fn send_until(&mut self, is_enough: fn(&LogBuffer) -> bool) {
+        self.merge_until(&mut [], is_enough).await;
+    }
+
+    async fn merge_until(&mut self, others: &mut [LogBuffer], is_enough: fn(&LogBuffer) -> bool) {
         while !is_enough(&self.log) {
             while self.log.wants_more() {
                 match self.unread.next() {
@@ -51,13 +55,28 @@ impl<'a> Sender<'a> {
             }
 
             let is_streaming = self.log.is_undecoded();
-            let round = self.client.send_round(&mut [&mut self.log]).await.unwrap();
+            let before = self.log.sent.counts.events;
+            let mut logs = vec![&mut self.log];
+            logs.extend(others.iter_mut().filter(|log| !log.is_done()));
+            let round = self.client.send_round(&mut logs).await.unwrap();
             assert_eq!(round.refused, []);
             if is_streaming {
-                self.streamed = self.log.sent.counts.events;
+                self.streamed += self.log.sent.counts.events - before;
             }
         }
     }
+}
+
+fn file_buffer(source: &str, options: &DecoderOptions) -> LogBuffer {
+    let mut log = LogBuffer::new(source.into(), options, SendProgress::default());
+    log.allow_streaming();
+    log
+}
+
+/// Returns failed logins at one time. A kilobyte each fills parts with few events.
+fn long_lines(date: &str, count: usize) -> String {
+    let line = format!("{date} gate sshd[1]: Failed password for root from 10.1.0.7 port 22 ssh2");
+    format!("{line:1023}\n").repeat(count)
 }
 
 fn operator(cluster: &TestCluster, name: &str) -> Arc<Transport> {
@@ -72,10 +91,19 @@ struct Outcome {
 
 /// Sends a log through one node, and checks that the owner has analyzed each event once.
 async fn send_through(node: &str, text: &[u8]) -> Outcome {
-    let cluster = two_nodes();
+    send_with(two_nodes(), node, text, options()).await
+}
+
+async fn send_with(
+    cluster: TestCluster,
+    node: &str,
+    text: &[u8],
+    options: DecoderOptions,
+) -> Outcome {
     let nodes = [cluster.start(1).await, cluster.start(2).await];
     let transport = operator(&cluster, "me");
     let mut sender = Sender::new(&transport, &[node], text);
+    sender.log = file_buffer("auth", &options);
     sender.send_until(LogBuffer::is_done).await;
     for node in nodes {
         node.kill().await;
@@ -161,8 +189,80 @@ async fn repeating_log_is_counted_but_not_analyzed() {
     for node in nodes {
         node.kill().await;
     }
-    assert_eq!(sender.streamed, 7_000);
+    assert_eq!(sender.streamed, 6_900, "the new records may need merging");
+    assert_eq!(sender.log.sent.counts.events, 7_000);
     assert_eq!(cluster.analyzed(&[1]).values().sum::<u64>(), 100);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs tzdata"]
+async fn named_zone_is_streamed_before_and_after_its_repeated_hour() {
+    let mut options = options();
+    let zone: host::timezone::Timezone = "Europe/Berlin".parse().unwrap();
+    zone.configure(&mut options, domain::Timestamp::from_micros(0));
+    let text = long_lines("Oct 24 12:00:00", 2_100)
+        + &long_lines("Oct 25 02:50:00", 300)
+        + &long_lines("Oct 25 02:10:00", 3_000)
+        + &long_lines("Oct 25 12:00:00", 3_000);
+
+    let by_stream = send_with(two_nodes(), "1", text.as_bytes(), options.clone()).await;
+    let by_appends = send_with(two_nodes(), "2", text.as_bytes(), options).await;
+    assert!((4_000..=5_100).contains(&by_stream.streamed), "{}", by_stream.streamed);
+    assert!(by_stream.findings == by_appends.findings);
+    let second_pass = 1_792_890_600; // 2026-10-25T01:10:00Z
+    assert!(by_stream.findings.iter().any(|finding| finding.last_seen.secs() == second_pass));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stream_resumes_when_its_node_has_become_the_owner() {
+    let cluster = two_nodes();
+    let nodes = [cluster.start(1).await, cluster.start(2).await];
+    let transport = operator(&cluster, "me");
+    let text = long_lines("Jan 10 10:00:00", 3_000);
+    let mut sender = Sender::new(&transport, &["2"], text.as_bytes());
+
+    sender.send_until(|log| log.sent.offset() > 0).await;
+    assert_eq!(sender.streamed, 0);
+    cluster.log.0.lock().unwrap().owners.insert(SITE, 2);
+    sender.send_until(LogBuffer::is_done).await;
+    for node in nodes {
+        node.kill().await;
+    }
+    assert!(sender.streamed > 2_000, "{}", sender.streamed);
+    assert_eq!(cluster.analyzed(&[1, 2]).values().sum::<u64>(), 3_000);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stream_does_not_overtake_another_log() {
+    let cluster = two_nodes();
+    let nodes = [cluster.start(1).await, cluster.start(2).await];
+    let transport = operator(&cluster, "me");
+    let text = long_lines("Jan 10 10:00:00", 2_100) + &long_lines("Jan 10 12:00:00", 4_000);
+    let mut sender = Sender::new(&transport, &["1"], text.as_bytes());
+    let mut others = [file_buffer("other", &options())];
+    others[0].push(long_lines("Jan 10 11:00:00", 1).as_bytes());
+    others[0].end();
+
+    sender.merge_until(&mut others, |log| log.sent.counts.events > 2_100).await;
+    assert!(others[0].is_done());
+    assert_eq!(sender.streamed, 2_048);
+    sender.send_until(LogBuffer::is_done).await;
+    for node in nodes {
+        node.kill().await;
+    }
+    assert!(sender.streamed > 4_000, "{}", sender.streamed);
+    assert_eq!(cluster.analyzed(&[1]).values().sum::<u64>(), 6_101);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn tenant_streams_unless_its_quota_is_low() {
+    let text = long_lines("Jan 10 10:00:00", 600);
+    for (records_per_second, streamed) in [(Quotas::default().records_per_second, 600), (100, 0)] {
+        let cluster = two_nodes();
+        let quotas = Quotas { records_per_second, ..Quotas::default() };
+        cluster.log.0.lock().unwrap().quotas = Some(quotas);
+        assert_eq!(send_with(cluster, "1", text.as_bytes(), options()).await.streamed, streamed);
+    }
 }
 
 /// Sends a request to node 1, and repeats it while that node is starting.
@@ -183,7 +283,8 @@ async fn stream_accepts_only_the_next_bytes_of_its_sender() {
     let node = cluster.start(1).await;
     let ann = operator(&cluster, "ann");
     let bob = operator(&cluster, "bob");
-    let start = StreamStart { source: "auth".into(), options: options(), at: None };
+    let start =
+        StreamStart { source: "auth".into(), options: options().into(), at: None, until: None };
     let opened = call(&ann, &DataRequest::OpenStream(start)).await;
     let DataResponse::StreamOpened(stream) = opened else { panic!("{opened:?}") };
     let chunk = |source: &str, offset| {

@@ -2,6 +2,7 @@
 
 use super::*;
 use cluster::topology::{Owner, Peer, SiteRoute, WorkloadRegions};
+use coordination::control_log::tenants::Quotas;
 use std::time::Instant;
 
 /// Membership and workload ownership, standing in for the control log.
@@ -17,6 +18,7 @@ pub(super) struct FakeClusterState {
     pub(super) failover: String,
     /// The capture time of each node's last replicated checkpoint.
     pub(super) sent: BTreeMap<u64, Instant>,
+    pub(super) quotas: Option<Quotas>,
 }
 
 #[derive(Clone, Default)]
@@ -54,6 +56,10 @@ impl ClusterView for FakeView {
         let state = self.log.0.lock().unwrap();
         let mine = state.owners.iter().filter(|(_, owner)| **owner == self.me);
         mine.map(|(workload, _)| (*workload, state.epoch + 1)).collect()
+    }
+
+    fn quotas(&self) -> Option<Quotas> {
+        self.log.0.lock().unwrap().quotas
     }
 
     fn has_sites(&self) -> bool {

@@ -1,12 +1,13 @@
 //! The state of a log whose bytes the sender has not decoded, because a node may take them as a
 //! [stream](crate::client::streaming).
 //!
-//! When the sender has to decode after all, the unacknowledged bytes become a *backlog*, from which
-//! the buffer is filled at the same pace as from a file.
+//! These bytes are the *backlog*. When the sender has to decode after all, it fills the buffer from
+//! there, which it can do while a request is in flight.
 
 use super::{LogBuffer, aligned_decoder};
 use crate::limits::CHUNK_BYTES;
-use crate::message::{LogEnd, StreamChunk, StreamProgress};
+use crate::message::{LogEnd, StreamChunk, StreamProgress, StreamStart};
+use domain::Timestamp;
 use host::{END_BYTES, Fingerprint, read};
 use parsers::Checkpoint;
 use std::collections::VecDeque;
@@ -46,23 +47,55 @@ pub(super) struct StreamState {
     acknowledged: usize,
     received: usize,
     has_room: bool,
-}
-
-impl StreamState {
-    pub fn wants_more(&self, backlog: &Backlog) -> bool {
-        backlog.end.is_none() && backlog.bytes.len() - self.received < CHUNK_BYTES
-    }
+    /// The offset at which the stream began.
+    from: u64,
+    /// The time at which another log has its turn.
+    until: Option<Timestamp>,
 }
 
 impl LogBuffer {
     /// Leaves the decoding of a finished file to the node, where possible. Call it before the
     /// first push.
     pub fn allow_streaming(&mut self) {
-        // No request can carry these options.
-        if self.options.zone.is_none() && self.options.date_order.is_none() {
-            let start = self.sent.at.clone();
-            self.stream =
-                Some(StreamState { id: None, start, acknowledged: 0, received: 0, has_room: true });
+        self.reads_ahead = true;
+        self.resume_stream(None);
+    }
+
+    /// Returns the buffered records to the backlog, for a stream up to the time `until`.
+    pub(crate) fn resume_stream(&mut self, until: Option<Timestamp>) {
+        self.sent.at = self.position().map(|at| *at);
+        self.ends.clear();
+        let mut bytes = VecDeque::from(std::mem::take(&mut self.buffer));
+        bytes.append(&mut self.backlog.bytes);
+        self.backlog.bytes = bytes;
+
+        self.stream = Some(StreamState {
+            id: None,
+            start: self.sent.at.clone(),
+            acknowledged: 0,
+            received: 0,
+            has_room: true,
+            from: self.sent.offset(),
+            until,
+        });
+    }
+
+    pub(super) fn has_room_in_backlog(&self) -> bool {
+        let received = self.stream.as_ref().map_or(0, |stream| stream.received);
+        self.backlog.end.is_none() && self.backlog.bytes.len() - received < CHUNK_BYTES
+    }
+
+    /// Returns whether the stream is open, or has been given its turn among other logs.
+    pub(crate) fn has_begun_stream(&self) -> bool {
+        self.stream.as_ref().is_some_and(|stream| stream.id.is_some() || stream.until.is_some())
+    }
+
+    pub(crate) fn stream_start(&mut self, now: Timestamp) -> StreamStart {
+        StreamStart {
+            source: self.source.as_str().into(),
+            options: self.options(now).into(),
+            at: self.position(),
+            until: self.stream.as_ref().and_then(|stream| stream.until),
         }
     }
 
@@ -76,27 +109,34 @@ impl LogBuffer {
         }
     }
 
-    pub(super) fn end_undecoded(&mut self, end: LogEnd) {
+    pub(super) fn end_backlog(&mut self, end: LogEnd) {
         self.backlog.end = Some(end);
         // A log that fits into one request gains nothing from a stream.
         let is_unopened = self.stream.as_ref().is_some_and(|stream| stream.id.is_none());
         if is_unopened && self.backlog.bytes.len() < CHUNK_BYTES {
             self.stop_streaming();
         }
+        self.decode_backlog();
     }
 
     /// Returns the next request of an open stream, and its payload.
     pub(crate) fn next_stream_chunk(&self) -> Option<(StreamChunk, Vec<u8>)> {
         let stream = self.stream.as_ref()?;
         let room = if stream.has_room { CHUNK_BYTES } else { 0 };
-        let until = self.backlog.bytes.len().min(stream.received + room);
-        let chunk = StreamChunk {
-            stream: stream.id?,
-            source: self.source.as_str().into(),
-            offset: self.sent.offset() + (stream.received - stream.acknowledged) as u64,
-            end: self.backlog.end.filter(|_| until == self.backlog.bytes.len()),
-        };
-        Some((chunk, self.backlog.copy(stream.received..until)))
+        let offset = self.sent.offset() + (stream.received - stream.acknowledged) as u64;
+        let unsent = self.backlog.bytes.len() - stream.received;
+        let mut length = unsent.min(room);
+        let mut end = self.backlog.end.filter(|_| length == unsent);
+
+        // The records that a file has gained since its sorted pass may need merging.
+        if stream.from < self.sorted_until && offset + length as u64 > self.sorted_until {
+            length = self.sorted_until.saturating_sub(offset) as usize;
+            end = Some(LogEnd::Growing);
+        }
+
+        let source = self.source.as_str().into();
+        let chunk = StreamChunk { stream: stream.id?, source, offset, end };
+        Some((chunk, self.backlog.copy(stream.received..stream.received + length)))
     }
 
     /// Applies the response to a chunk of `length` bytes.
@@ -117,15 +157,23 @@ impl LogBuffer {
         }
 
         if progress.is_closed {
-            self.stop_streaming();
+            self.fall_back();
         }
+    }
+
+    /// Ends a stream that cannot go on, and postpones the next until its obstacle has passed.
+    pub(crate) fn fall_back(&mut self) {
+        let Some(stream) = &self.stream else { return };
+        let unacknowledged = (stream.received - stream.acknowledged) as u64;
+        self.backoff.record(stream.from..self.sent.offset(), unacknowledged);
+        self.stop_streaming();
     }
 
     /// Decodes the log here from now on, starting at its acknowledged position.
     pub(crate) fn stop_streaming(&mut self) {
         let Some(stream) = self.stream.take() else { return };
         let last_part = self.backlog.take(stream.acknowledged);
-        if self.backlog.bytes.is_empty() && self.backlog.end.is_some() {
+        if self.backlog.bytes.is_empty() && self.backlog.end.take().is_some() {
             self.ended = true;
             return;
         }
@@ -138,16 +186,28 @@ impl LogBuffer {
 
     /// Moves as much of the backlog to the buffer as that wants.
     pub(super) fn decode_backlog(&mut self) {
-        while self.wants_more() && !self.backlog.bytes.is_empty() {
-            let bytes = self.backlog.take(read::CHUNK_BYTES);
-            self.push(&bytes);
+        while self.can_decode_backlog(0) {
+            self.decode_backlog_chunk();
         }
-        if self.backlog.bytes.is_empty() {
-            match std::mem::take(&mut self.backlog).end {
-                Some(LogEnd::Whole) => self.end(),
-                Some(LogEnd::Growing) => self.end_after_complete_records(),
-                None => {}
-            }
+        if !self.is_undecoded()
+            && self.backlog.bytes.is_empty()
+            && let Some(end) = self.backlog.end.take()
+        {
+            self.decode_end(end);
+        }
+    }
+
+    /// Returns whether the buffer wants bytes of the backlog, apart from `in_flight` of its own.
+    pub(crate) fn can_decode_backlog(&self, in_flight: usize) -> bool {
+        !self.is_undecoded() && !self.backlog.bytes.is_empty() && self.has_room(in_flight)
+    }
+
+    pub(crate) fn decode_backlog_chunk(&mut self) {
+        let bytes = self.backlog.take(read::CHUNK_BYTES);
+        self.decode(&bytes);
+        // Only a stream needs more, and many logs may be open.
+        if self.backlog.bytes.len() < CHUNK_BYTES {
+            self.backlog.bytes.shrink_to(2 * CHUNK_BYTES);
         }
     }
 }

@@ -16,6 +16,7 @@ use std::convert::Infallible;
 use std::future::ready;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tracing::Instrument as _;
@@ -32,6 +33,7 @@ pub(super) struct Destination {
 pub(super) struct DurablePart {
     pub receipt: PartReceipt,
     pub tally: Tally,
+    records: u64,
 }
 
 struct Turn {
@@ -41,16 +43,35 @@ struct Turn {
 }
 
 /// The unacknowledged parts of a stream. Dropping it cancels those that are not admitted yet.
-#[derive(Default)]
 pub(super) struct PartQueue {
     tasks: JoinSet<()>,
     /// Oldest first. The task of a failed part drops its sender.
     results: VecDeque<MaybeDone<oneshot::Receiver<DurablePart>>>,
     last_admission: Option<oneshot::Receiver<()>>,
     has_failed: bool,
+    unacknowledged_records: u64,
+    /// The node's total of the records that were unacknowledged when their stream closed.
+    abandoned_records: Arc<AtomicU64>,
+}
+
+impl Drop for PartQueue {
+    fn drop(&mut self) {
+        self.abandoned_records.fetch_add(self.unacknowledged_records, Ordering::Relaxed);
+    }
 }
 
 impl PartQueue {
+    pub fn new(abandoned_records: Arc<AtomicU64>) -> Self {
+        Self {
+            tasks: JoinSet::new(),
+            results: VecDeque::new(),
+            last_admission: None,
+            has_failed: false,
+            unacknowledged_records: 0,
+            abandoned_records,
+        }
+    }
+
     pub fn len(&self) -> usize {
         self.results.len()
     }
@@ -65,6 +86,7 @@ impl PartQueue {
         let turn = Turn { previous: self.last_admission.replace(admission), next };
         let (reply, result) = oneshot::channel();
         self.results.push_back(maybe_done(result));
+        self.unacknowledged_records += part.records;
 
         let ingest = Arc::clone(ingest);
         let destination = Arc::clone(destination);
@@ -88,7 +110,9 @@ impl PartQueue {
     pub fn pop_durable(&mut self) -> Option<DurablePart> {
         self.wait().now_or_never()?;
         let durable = Pin::new(&mut self.results.pop_front()?).take_output()?.ok();
-        if durable.is_none() {
+        if let Some(part) = &durable {
+            self.unacknowledged_records -= part.records;
+        } else {
             self.has_failed = true;
             self.results.clear();
         }
@@ -104,7 +128,7 @@ async fn analyze(
     turn: Turn,
 ) -> Option<DurablePart> {
     let Destination { sender, source, site, target } = destination;
-    let Part { batches, rejections, notes, mut outcome } = part;
+    let Part { batches, rejections, records, notes, mut outcome } = part;
     let kinds = untyped_counts(&batches);
     let tally = tally(&batches, &rejections, &kinds, &ingest.rules.current());
     drop(rejections);
@@ -120,7 +144,7 @@ async fn analyze(
     // are busy with earlier parts meanwhile.
     let received = [Received { source, batches: &batches, notes: &notes }];
     let Ok(()) = ingest.archive_during(Some(site), &received, ready(Ok::<_, Infallible>(()))).await;
-    ingest.stats.quality.observe_log(sender, source, &batches);
+    ingest.stats.quality.observe_streamed(sender, source, &batches);
 
     let batches = for_owner(batches, site.sorted_until.get(source).copied().unwrap_or(0));
     let events: usize = batches.iter().map(|batch| batch.events.len()).sum();
@@ -134,7 +158,7 @@ async fn analyze(
             return None;
         }
     }
-    Some(DurablePart { receipt: PartReceipt { outcome, kinds }, tally })
+    Some(DurablePart { receipt: PartReceipt { outcome, kinds }, tally, records })
 }
 
 /// Returns the events from the offset `from` on, in batches that span the whole range of the part.

@@ -1,16 +1,19 @@
 //! Decodes the bytes of a stream, and groups the batches into *parts* that are committed together.
 //!
 //! The decoder *stops* at anything that a sender handles with a decoder of its own: a record that
-//! is too long for a request, or a change of the year or UTC offset. A position cannot express such
-//! a change, so a sender that took over after one would misread the times that follow.
+//! is too long for a request, a batch that must be merged with another log, or a change of the year
+//! or UTC offset. A position cannot express such a change, so a sender that took over after one
+//! would misread the times that follow.
 
 use crate::ingest::{acknowledged, noting_decoder};
 use crate::limits::{
     CHUNK_BYTES, MAX_APPEND_BYTES, MAX_APPEND_WEIGHT, MAX_PART_EVENTS, STREAM_PART_BYTES,
 };
 use crate::message::{AppendOutcome, LogEnd};
+use crate::zone::is_near_transition;
 use archive::PositionedBatch;
 use domain::limits::MAX_BATCH_EVENTS;
+use domain::{EventBatch, Timestamp};
 use parsers::{Checkpoint, Decoder, DecoderOptions, Parsers, RecordNotes, Rejection};
 use pipeline::parallel_decoding;
 use std::collections::BTreeMap;
@@ -19,6 +22,8 @@ use std::collections::BTreeMap;
 pub(super) struct Part {
     pub batches: Vec<PositionedBatch>,
     pub rejections: Vec<Rejection>,
+    /// The number of events and rejections.
+    pub records: u64,
     pub notes: RecordNotes,
     /// The acknowledgement, without the analyzing node.
     pub outcome: AppendOutcome,
@@ -28,6 +33,7 @@ pub(super) struct Part {
 #[derive(Default)]
 struct OpenPart {
     batches: Vec<PositionedBatch>,
+    rejections: Vec<Rejection>,
     bytes: u64,
     events: usize,
     weight: usize,
@@ -45,6 +51,7 @@ impl OpenPart {
     const fn is_full(&self) -> bool {
         self.bytes >= STREAM_PART_BYTES
             || self.events + MAX_BATCH_EVENTS > MAX_PART_EVENTS
+            || self.rejections.len() >= MAX_PART_EVENTS
             || self.weight >= MAX_APPEND_WEIGHT
     }
 }
@@ -62,6 +69,10 @@ enum State {
 pub(super) struct StreamDecoder {
     decoder: Decoder,
     options: DecoderOptions,
+    /// The offset of local times. In a named zone, the first event determines it.
+    utc_offset_seconds: Option<i32>,
+    /// The time from which batches must be merged with another log.
+    until: Option<Timestamp>,
     state: State,
     /// The offset after the last byte received.
     received: u64,
@@ -71,13 +82,15 @@ pub(super) struct StreamDecoder {
 }
 
 impl StreamDecoder {
-    pub fn new(options: DecoderOptions, at: Option<&Checkpoint>) -> Self {
+    pub fn new(options: DecoderOptions, at: Option<&Checkpoint>, until: Option<Timestamp>) -> Self {
         let mut decoder = noting_decoder(options.clone(), at);
         decoder.align_batches();
         Self {
             received: decoder.checkpoint().offset,
             decoder,
+            utc_offset_seconds: options.zone.is_none().then_some(options.utc_offset_seconds),
             options,
+            until,
             state: State::WantsMore,
             open: OpenPart::default(),
             reported_samples: 0,
@@ -109,14 +122,14 @@ impl StreamDecoder {
         parallel_decoding::log(source, &self.decoder);
     }
 
-    /// Adds the next bytes, if the decoder wants more.
+    /// Adds the next bytes. A stopped decoder only counts them, to stay in step with the sender.
     pub async fn push(&mut self, bytes: &[u8], end: Option<LogEnd>) {
+        self.received += bytes.len() as u64;
         if !self.wants_more() {
             return;
         }
 
         parallel_decoding::push(&mut self.decoder, bytes).await;
-        self.received += bytes.len() as u64;
         if end == Some(LogEnd::Whole) {
             self.decoder.finish();
         }
@@ -133,11 +146,12 @@ impl StreamDecoder {
             let is_overdue = pending >= MAX_APPEND_BYTES as u64;
 
             match self.decoder.next_batch(is_ending || is_overdue) {
-                Some(_) if self.has_clock_changed() => self.stop(),
+                Some(batch) if !self.accept(&batch) => self.stop(),
                 Some(batch) => {
                     // Notes on rejected records can take many times their size.
                     let is_long = batch.end_offset - start > CHUNK_BYTES as u64;
                     self.open.push(PositionedBatch { batch, start });
+                    self.open.rejections.extend(self.decoder.take_rejections());
                     if is_long || self.open.is_full() {
                         return Some(self.close_part());
                     }
@@ -152,13 +166,18 @@ impl StreamDecoder {
         None
     }
 
-    /// Returns whether the last batch has another year or UTC offset than the configured ones.
-    fn has_clock_changed(&self) -> bool {
-        self.decoder.time_settings().is_some_and(|settings| {
-            let used = settings.options(&self.options);
-            used.reference_year != self.options.reference_year
-                || used.utc_offset_seconds != self.options.utc_offset_seconds
-        })
+    /// Returns whether the stream may continue with the batch that was just decoded.
+    fn accept(&mut self, batch: &EventBatch) -> bool {
+        let Some((time, settings)) = batch.merge_time().zip(self.decoder.time_settings()) else {
+            return true;
+        };
+        let used = settings.options(&self.options);
+        let expected_offset = *self.utc_offset_seconds.get_or_insert(used.utc_offset_seconds);
+
+        used.reference_year == self.options.reference_year
+            && used.utc_offset_seconds == expected_offset
+            && !self.options.zone.as_ref().is_some_and(|zone| is_near_transition(zone, time))
+            && self.until.is_none_or(|until| time < until)
     }
 
     fn close_part(&mut self) -> Part {
@@ -167,11 +186,35 @@ impl StreamDecoder {
         outcome.quarantined.drain(..self.reported_samples);
         self.reported_samples += outcome.quarantined.len();
 
-        Part {
-            batches: std::mem::take(&mut self.open).batches,
-            rejections: self.decoder.take_rejections(),
-            notes: self.decoder.take_notes(),
-            outcome,
-        }
+        let OpenPart { batches, rejections, events, .. } = std::mem::take(&mut self.open);
+        let records = (events + rejections.len()) as u64;
+        Part { batches, rejections, records, notes: self.decoder.take_notes(), outcome }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn stopped_decoder_stays_in_step_with_the_sender() {
+        let mut decoder = StreamDecoder::new(DecoderOptions::default(), None, None);
+        decoder.push(b"one\n", None).await;
+        decoder.stop();
+        decoder.push(b"two\n", None).await;
+        assert_eq!(decoder.received(), 8);
+    }
+
+    #[tokio::test]
+    async fn rejections_fill_a_part() {
+        let batch = |minute: u32| {
+            format!("{{\"ts\":{}.0,\"a\":1}}\n", 1_767_600_000 + 60 * minute) + &"?\n".repeat(1_000)
+        };
+        let text: String = (0..9).map(batch).collect();
+        let mut decoder = StreamDecoder::new(DecoderOptions::default(), None, None);
+        decoder.push(text.as_bytes(), Some(LogEnd::Whole)).await;
+
+        let parts = std::iter::from_fn(|| decoder.next_part());
+        assert_eq!(parts.map(|part| part.rejections.len()).collect::<Vec<_>>(), [5_000, 4_000]);
     }
 }
