@@ -9,12 +9,13 @@ use cluster::replication::ReplicatedFinding;
 use detection::explain::MAX_RAW_BYTES;
 use domain::entity::Entity;
 use domain::timeline::Match;
-use domain::{Example, FindingClass, Severity};
+use domain::{Event, Example, FindingClass, Severity};
 use pipeline::stored_record;
 use platform::task::spawn_blocking;
 use response::document::Playbook;
 use response::principal::{Error, identify};
 use std::collections::BTreeMap;
+use std::slice;
 
 const VARIABLE: &str = "__principal__";
 
@@ -57,8 +58,8 @@ impl ResponseService {
         let evidence = Evidence { records, is_complete };
         let principal = evidence.principal(&record.entity, record.class);
 
-        let is_truncated = evidence.records.iter().any(|raw| raw.len() >= MAX_RAW_BYTES);
-        if is_truncated || matches!(principal, Err(Error::Unconfirmed(_))) {
+        let has_truncated = evidence.records.iter().copied().any(may_be_truncated);
+        if has_truncated || matches!(principal, Err(Error::Unconfirmed(_))) {
             return self.principal_in_matches(record).await.unwrap_or(principal);
         }
         principal
@@ -93,6 +94,14 @@ fn count_distinct(examples: &[Example]) -> usize {
     examples.iter().enumerate().filter(is_first).count()
 }
 
+/// Returns whether a stored record may lack its end. Only JSON and XML show that they are whole.
+fn may_be_truncated(raw: &str) -> bool {
+    match stored_record::complete_json(raw) {
+        Some(completed) => !raw.starts_with(&completed),
+        None => raw.len() >= MAX_RAW_BYTES && !raw.trim_end().ends_with("</Event>"),
+    }
+}
+
 struct Evidence<'a> {
     /// The raw records of a finding's most severe events.
     records: Vec<&'a str>,
@@ -121,6 +130,16 @@ impl<'a> Evidence<'a> {
         // The events of a user's finding share one name. On a host, anyone may have acted next.
         let is_representative = self.is_complete || matches!(entity, Entity::User(_));
         if !is_representative || events.len() < self.records.len() {
+            return Err(Error::Unconfirmed(principal));
+        }
+
+        // The lost end of a record may name another user, or for GuardDuty another AWS account.
+        let is_conclusive = |event: &Event| {
+            event.origin.service != "guardduty"
+                && identify(entity, class, slice::from_ref(event)).is_ok()
+        };
+        let mut records = self.records.iter().zip(&events);
+        if records.any(|(raw, event)| may_be_truncated(raw) && !is_conclusive(event)) {
             return Err(Error::Unconfirmed(principal));
         }
         Ok(principal)
@@ -217,6 +236,34 @@ mod tests {
         let readable = security(4724, "ann", "victim");
         assert_eq!(principal("ann@corp.example", &["4724,bob"]), Err(Error::Unnamed));
         assert!(matches!(principal("ann", &[&readable, "4724,bob"]), Err(Error::Unconfirmed(_))));
+    }
+
+    #[test]
+    fn record_that_is_cut_before_its_user_leaves_the_principal_open() {
+        let by_ann = windows(1, json!({ "User": r"CORP\ann" }));
+        let start = windows(1, json!({})).replace('}', "");
+        let padding = "a".repeat(Match::MAX_STORED_BYTES);
+        let record = format!(r#"{start},"CommandLine":"{padding}","User":"CORP\\bob"}}"#);
+        let stored = Match { record, ..Match::default() }.into_stored().record;
+
+        for by_bob in [&stored[..MAX_RAW_BYTES], &stored] {
+            assert!(matches!(principal("ann", &[&by_ann, by_bob]), Err(Error::Unconfirmed(_))));
+        }
+        let by_nobody = windows(1, json!({ "CommandLine": padding }));
+        assert_eq!(principal("ann", &[&by_ann, &by_nobody]).unwrap(), r"CORP\ann");
+    }
+
+    #[test]
+    fn truncated_guardduty_record_may_hide_a_foreign_caller() {
+        let record = concat!(
+            r#"{"arn":"arn:aws:guardduty:eu-west-1:111122223333:detector/d1/finding/f1","#,
+            r#""schemaVersion":"2.0","accountId":"111122223333","partition":"aws","severity":8,"#,
+            r#""type":"Recon:IAMUser/UserPermissions","updatedAt":"2026-12-22T05:00:00Z","#,
+            r#""resource":{"accessKeyDetails":{"userType":"IAMUser","userName":"ann"}},"#,
+            r#""service":{"action":{"actionType":"AWS_API_CALL","awsApiCallAction":{"remoteAcc"#,
+        );
+        let arn = "arn:aws:iam::111122223333:user/ann";
+        assert_eq!(principal("ann", &[record]), Err(Error::Unconfirmed(arn.into())));
     }
 
     #[test]
