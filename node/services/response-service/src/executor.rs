@@ -216,12 +216,7 @@ impl ResponseService {
         let mut refused = false;
         let mut announcement = None;
         loop {
-            // Actuators do not check fencing tokens. A paused node may have lost the run, in which
-            // case this task is about to be dropped.
-            while self.run_epoch(&context.run) != context.lease {
-                sleep(POLL_INTERVAL).await;
-            }
-
+            self.wait_for_lease(context).await;
             let mut request = match execution.step(reply.take(), site, &mut budget, now) {
                 ExecutionStep::Request(request) => request,
                 end => {
@@ -262,11 +257,29 @@ impl ResponseService {
                 }
             }
 
+            // The node may have stalled during those commits.
+            self.wait_for_lease(context).await;
+            if is_change
+                && let Some(announced) = &announcement
+                && let Err(error) = announced.check_time_left(self.deps.clock.wall())
+            {
+                reply = Some(IoReply::Unsent(error.to_string()));
+                continue;
+            }
+
             let response = self.perform_request(request, execution.actuator()).await;
             if is_change && is_rejection(&response) {
                 self.withdraw(&context.run, announcement.take()).await;
             }
             reply = Some(response);
+        }
+    }
+
+    /// Waits until this node holds the run, because actuators do not check fencing tokens. A paused
+    /// node may have lost it, in which case this task is about to be dropped.
+    async fn wait_for_lease(&self, context: &ActionContext) {
+        while self.run_epoch(&context.run) != context.lease {
+            sleep(POLL_INTERVAL).await;
         }
     }
 

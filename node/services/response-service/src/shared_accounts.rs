@@ -16,9 +16,12 @@ use response::run::ActionStatus;
 use std::slice;
 use tokio::time::sleep;
 
-/// The lifetime of an announcement whose request has an unknown outcome. It is twice the longest
-/// timeout of a request, which leaves room for a slow service and for clock skew.
-const ANNOUNCEMENT_SECS: f64 = 120.0;
+/// The longest timeout of a request.
+const MAX_REQUEST_SECS: f64 = 60.0;
+
+/// The lifetime of an announcement whose request has an unknown outcome. It leaves room for a slow
+/// service and for clock skew.
+const ANNOUNCEMENT_SECS: f64 = 2.0 * MAX_REQUEST_SECS;
 
 /// The attempts to change a run that its actor or a user may be changing too.
 const MAX_SAVE_ATTEMPTS: usize = 5;
@@ -26,6 +29,13 @@ const MAX_SAVE_ATTEMPTS: usize = 5;
 /// A committed notice that a run may be enabling an account.
 pub(super) struct Announcement {
     until: Timestamp,
+}
+
+impl Announcement {
+    /// Fails if a request that is sent `now` could outlast the announcement.
+    pub(super) fn check_time_left(&self, now: Timestamp) -> Result<(), Error> {
+        if self.until.since(now) > MAX_REQUEST_SECS { Ok(()) } else { Err(Error::Unavailable) }
+    }
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -162,4 +172,19 @@ fn contains_any(stored: &StoredRun, accounts: &[&str]) -> bool {
         UndoToken::Account { id, .. } => accounts.contains(&id.as_str()),
         _ => false,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn request_is_withheld_if_it_could_outlast_its_announcement() {
+        let start = Timestamp::from_micros(0);
+        let announcement = Announcement { until: start.plus_secs(ANNOUNCEMENT_SECS) };
+        for (stall, is_sent) in [(0.0, true), (59.0, true), (61.0, false), (500.0, false)] {
+            let result = announcement.check_time_left(start.plus_secs(stall));
+            assert_eq!(result.is_ok(), is_sent, "{stall}");
+        }
+    }
 }
