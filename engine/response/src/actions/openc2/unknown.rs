@@ -7,7 +7,7 @@ use super::network;
 use crate::actions::traffic::{FirewallVerdict, Traffic};
 use crate::safety::{self, AffectedResource, PolicyViolation, SafetyPolicy};
 use ipnet::Ipv6Net;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 /// Checks `value`, which is a target or a part of one, under the name of its `field`.
 pub fn check(
@@ -18,9 +18,7 @@ pub fn check(
 ) -> Result<(), PolicyViolation> {
     match value {
         _ if field == "ipv6_connection" => check_connection(policy, verdict, value),
-        Value::Object(fields) => {
-            fields.iter().try_for_each(|(name, part)| check(policy, verdict, name, part))
-        }
+        Value::Object(fields) => check_object(policy, verdict, fields),
         Value::Array(parts) => {
             parts.iter().try_for_each(|part| check(policy, verdict, field, part))
         }
@@ -31,6 +29,22 @@ pub fn check(
         },
         _ => Ok(()),
     }
+}
+
+/// Takes the networks in one object for the ends of a rule, of which only one must be narrow.
+fn check_object(
+    policy: &SafetyPolicy,
+    verdict: FirewallVerdict,
+    fields: &Map<String, Value>,
+) -> Result<(), PolicyViolation> {
+    let mut ends = fields.values().filter_map(|part| network(part.as_str()?.trim()));
+    let has_narrow_end = ends.any(|end| policy.check_size(end).is_ok());
+    let any_size = SafetyPolicy { ipv4_prefix: 0, ipv6_prefix: 0, ..policy.clone() };
+
+    fields.iter().try_for_each(|(name, part)| {
+        let policy = if has_narrow_end && part.is_string() { &any_size } else { policy };
+        check(policy, verdict, name, part)
+    })
 }
 
 /// Requires one end that passes, so that an attacker may be cut off from a protected address.

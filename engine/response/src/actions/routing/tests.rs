@@ -369,3 +369,21 @@ fn unknown_target_has_the_size_limit_for_deny_and_allow() {
     let protected = json!({ "ipv6_connection": { "dst_addr": "::1" } });
     assert_eq!(check_external("allow", &protected), Ok(()));
 }
+
+#[test]
+fn unknown_rule_needs_only_one_narrow_end() {
+    let rule =
+        |source, destination| json!({ "x-acme:rule": { "src": source, "dst": destination } });
+    for action in ["deny", "allow"] {
+        assert_eq!(check_external(action, &rule("203.0.113.7", "10.0.0.0/8")), Ok(()));
+        for target in [
+            rule("203.0.113.0/24", "10.0.0.0/8"),
+            json!({ "x-acme:rule": { "src": "203.0.113.7", "also": ["10.0.0.0/8"] } }),
+        ] {
+            let result = check_external(action, &target);
+            assert!(matches!(result, Err(PolicyViolation::TooLarge { .. })), "{action} {target}");
+        }
+    }
+    let result = check_external("deny", &rule("203.0.113.7", "198.51.100.0/24"));
+    assert!(matches!(result, Err(PolicyViolation::Protected { .. })));
+}
