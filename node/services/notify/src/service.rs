@@ -35,11 +35,8 @@ impl Notifier {
             return Err(DocumentRejection::ChannelNeedsUpgrade);
         }
 
-        // The field `source_country` is as recent as channels for incidents.
-        let filter = &config.spec.filter;
-        let search = filter.search(domain::Timestamp::default());
-        let is_recent = filter.incidents || search.is_ok_and(|query| query.uses_source_country());
-        if is_recent && !self.deps.view.supports(Feature::IncidentChannels) {
+        let feature = config.spec.filter.required_feature();
+        if feature.is_some_and(|feature| !self.deps.view.supports(feature)) {
             return Err(DocumentRejection::ChannelNeedsUpgrade);
         }
         config
