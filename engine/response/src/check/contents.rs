@@ -8,11 +8,14 @@ use super::flow::{entry_points, reachable};
 use super::{Diagnostics, ProblemLevel, pointer};
 use crate::condition::Condition;
 use crate::document::{
-    Command, EXTENSION, Http, Id, Playbook, Step, StepKind, TextCommand, Variables,
+    Command, EXTENSION, Http, Id, Playbook, Step, StepKind, TextCommand, Variable, Variables,
 };
 use crate::values::{self, VariableScope};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The longest shell command that is tried with sample values. Each value rereads the command.
+const MAX_SAMPLED_BYTES: usize = 4 << 10;
 
 pub fn check(playbook: &Playbook, diagnostics: &mut Diagnostics) {
     check_variables(&playbook.playbook_variables, &["playbook_variables"], diagnostics);
@@ -108,7 +111,7 @@ impl StepChecker<'_, '_> {
     }
 
     /// Finds a variable in this step, then in the enclosing steps, and then in the playbook.
-    fn lookup(&self, name: &str) -> Option<&crate::document::Variable> {
+    fn lookup(&self, name: &str) -> Option<&Variable> {
         let outer = self.enclosing.iter().filter_map(|id| self.playbook.workflow.get(*id));
         let mut scopes = vec![&self.step.step_variables];
         scopes.extend(outer.map(|step| &step.step_variables));
@@ -242,6 +245,7 @@ impl StepChecker<'_, '_> {
                 self.error(&["commands", index], text);
             }
             Command::HttpApi(http) | Command::Openc2Http(http) => self.check_request(index, http),
+            Command::Ssh(_) | Command::Bash(_) => self.check_shell_values(index, command),
             _ => {}
         }
 
@@ -250,6 +254,26 @@ impl StepChecker<'_, '_> {
                 self.check_declared("commands", texts.iter().flat_map(|text| values::names(text)))
             }
             Err(error) => self.error(&["commands", index], format!("{error}: re-encode it")),
+        }
+    }
+
+    /// Warns about a command that refuses some values, which would otherwise show only in a run.
+    fn check_shell_values(&mut self, index: &str, command: &Command) {
+        let texts = values::texts(command).unwrap_or_default();
+        if texts.iter().any(|text| text.len() > MAX_SAMPLED_BYTES) {
+            return;
+        }
+
+        let samples: Variables = texts
+            .iter()
+            .flat_map(|text| values::names(text))
+            .filter_map(|name| Some((name.into(), with_sample_value(self.lookup(name)?))))
+            .collect();
+
+        let result = values::command(command, &VariableScope(vec![&samples]));
+        if let Err(values::Error::Unsafe { variable, reason }) = result {
+            let text = format!("the step can fail on the value of {variable}: {reason}");
+            self.add(ProblemLevel::Warning, &["commands", index], text);
         }
     }
 
@@ -265,4 +289,14 @@ impl StepChecker<'_, '_> {
             self.add(ProblemLevel::Warning, &["commands", index, "command"], text);
         }
     }
+}
+
+/// Returns `variable` with a value that needs quotes, if a run could give it such a value.
+fn with_sample_value(variable: &Variable) -> Variable {
+    if variable.constant && !variable.external {
+        return variable.clone();
+    }
+    let is_text = matches!(variable.kind.as_str(), "dictionary" | "string" | "uri");
+    let sample = if is_text { "any text" } else { "1" };
+    Variable { value: Some(sample.into()), ..variable.clone() }
 }

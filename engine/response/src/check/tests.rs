@@ -157,3 +157,19 @@ fn unrunnable_playbook_is_accepted_with_problem() {
     assert!(report.problems[0].text.contains("uses powershell, which cannot be run"));
     assert!(report.accepted().is_some());
 }
+
+#[test]
+fn shell_command_that_would_refuse_text_is_a_warning() {
+    for (line, expected) in [
+        ("python3 -c __state__:value", vec![ProblemLevel::Warning]),
+        ("/opt/lock __state__:value", vec![]),
+        ("nft add element inet f bad { __address__:value }", vec![]),
+    ] {
+        let found = problems(|playbook| {
+            playbook["workflow"][id("action", 1)]["commands"] =
+                json!([{ "type": "ssh", "command": line }]);
+        });
+        let levels: Vec<_> = found.iter().map(|(level, ..)| *level).collect();
+        assert_eq!(levels, expected, "{line}: {found:?}");
+    }
+}

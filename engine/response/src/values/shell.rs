@@ -5,11 +5,13 @@
 //! to `escape`, which returns the text to insert or the reason why that would be unsafe.
 
 mod code;
+mod pipeline;
 mod position;
 mod tolerance;
 mod wrapper;
 
-use super::escape::Escaper;
+use super::escape::{Escaper, substitute};
+use super::{Error, VariableScope};
 use crate::document::Variable;
 use position::CommandPosition;
 use tolerance::Tolerance;
@@ -37,23 +39,25 @@ pub struct Shell {
     nested: Option<CommandPosition>,
     /// The position within open backticks, even inside double quotes.
     backticks: Option<CommandPosition>,
-    /// The values that are safe for all programs that read from a pipe.
-    pipe_tolerance: Tolerance,
+    /// The whole command, with its constants, and with one letter for each other value.
+    outline: String,
+    /// The current position in `outline`, in bytes.
+    offset: usize,
     last: char,
     /// The reason that quoting is unreliable from here on, if there is one.
     unsafe_reason: Option<&'static str>,
 }
 
 impl Shell {
-    pub fn new(command: &str) -> Self {
+    pub fn new(command: &str, scope: &VariableScope<'_>) -> Result<Self, Error> {
         let mut words = command.split(|c: char| !c.is_ascii_alphanumeric());
         let has_interpreter = words.any(|word| INTERPRETERS.contains(&word));
         let unsafe_reason = "only letters, digits and ._:/@%+,=- may be passed to an interpreter";
-        Self {
+        Ok(Self {
             unsafe_reason: has_interpreter.then_some(unsafe_reason),
-            pipe_tolerance: pipe_tolerance(command),
+            outline: substitute(command, scope, OneLetter)?,
             ..Self::default()
-        }
+        })
     }
 
     /// Tracks one character of literal text. Command substitutions, `$'…'`, comments and
@@ -120,7 +124,18 @@ impl Shell {
             .chain(&self.backticks)
             .chain([&self.position])
             .map(CommandPosition::tolerance)
-            .fold(self.pipe_tolerance, Tolerance::min)
+            .fold(self.pipe_tolerance(), Tolerance::min)
+    }
+
+    /// Returns the values that are safe for the programs that read this command's output.
+    fn pipe_tolerance(&self) -> Tolerance {
+        let rest = &self.outline[self.offset..];
+        let tolerance = pipeline::tolerance(&pipeline::mask_quoted(rest, self.quote));
+        // In nested code, a quoted bar is a pipe too.
+        if self.position.is_in_nested_code() || self.unsafe_reason == Some(UNQUOTABLE) {
+            return tolerance.min(pipeline::tolerance(rest));
+        }
+        tolerance.max(self.position.output_tolerance())
     }
 
     /// Returns whether a value at this position could name the program to run.
@@ -132,17 +147,13 @@ impl Shell {
     }
 }
 
-/// Returns the values that are safe as the input of every later stage of `command`'s pipelines.
-fn pipe_tolerance(command: &str) -> Tolerance {
-    command
-        .replace("||", ";")
-        .split('|')
-        .skip(1)
-        .filter_map(|rest| {
-            rest.trim_start_matches(['&', ' ', '\n']).split([';', '&', ')', '\n']).next()
-        })
-        .map(|stage| CommandPosition::after(&format!("{stage} ")).input_tolerance())
-        .fold(Tolerance::Text, Tolerance::min)
+/// The escaper that writes a command's outline.
+struct OneLetter;
+
+impl Escaper for OneLetter {
+    fn escape(&mut self, _: &Variable, _: &str) -> Result<String, &'static str> {
+        Ok("x".into())
+    }
 }
 
 /// Returns whether `value` has only characters with no special meaning in any shell.
@@ -153,6 +164,7 @@ fn is_plain(value: &str) -> bool {
 
 impl Escaper for Shell {
     fn observe(&mut self, text: &str) {
+        self.offset += text.len();
         for c in text.chars() {
             self.advance(c);
         }
@@ -181,6 +193,7 @@ impl Escaper for Shell {
         self.tolerance().check(value)?;
 
         // To the text that follows, the value counts as an ordinary letter.
+        self.offset += 1;
         self.in_word = true;
         self.last = 'x';
         self.position.extend_word('x');

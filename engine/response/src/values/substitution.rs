@@ -17,7 +17,7 @@ pub fn command(command: &Command, scope: &VariableScope<'_>) -> Result<Command, 
     match &mut result {
         Command::Manual(line) => line.command = substitute(&line.command, scope, Plain)?,
         Command::Ssh(line) | Command::Bash(line) => {
-            line.command = substitute(&line.command, scope, Shell::new(&line.command))?;
+            line.command = substitute(&line.command, scope, Shell::new(&line.command, scope)?)?;
         }
         Command::HttpApi(http) | Command::Openc2Http(http) => request(http, scope)?,
         Command::Other(_) => {}

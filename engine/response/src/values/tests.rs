@@ -216,6 +216,7 @@ fn variable_after_the_program_is_an_argument() {
         "sudo --user=VALUE id",
         "sudo -n timeout 5 id VALUE",
         "timeout VALUE id",
+        "watch -n VALUE id",
         "command -v VALUE",
         "ssh web1 'sudo -nu VALUE id'",
         "sed 's/a/b/' VALUE",
@@ -260,17 +261,43 @@ fn program_that_may_run_its_argument_gets_no_command() {
         "rsync -e VALUE a b",
         "tar xf a --to-command=VALUE",
         "find . -exec VALUE",
-        "unheard-of -c VALUE",
         "/usr/bin/doas -u root VALUE",
         "sudo taskset 5 VALUE",
-        "unheard-of sh VALUE",
+        "unheard-of sh -c VALUE",
         "docker exec web VALUE",
         "ssh web1 doas VALUE",
         "echo \"$(doas VALUE)\"",
         "echo \"`doas VALUE`\"",
+        "systemd-run --user VALUE",
+        "systemd-run -p ExecStartPre=VALUE id",
+        "unshare --user VALUE",
+        "doas nice VALUE",
+        "taskset ff VALUE",
+        "watch -n 5 VALUE",
+        "runuser -u ann -- VALUE",
+        "runuser ann -c VALUE",
+        "pwsh -Command VALUE",
+        "ip netns exec lab VALUE",
+        "/usr/local/bin/doas VALUE",
+        "/usr/local/bin/docker exec -u root web VALUE",
+        "docker run --entrypoint VALUE image",
+        "kubectl -n shop exec web -c app -- VALUE",
         "echo VALUE | sudo zsh",
+        "echo VALUE | sudo -s",
+        "echo VALUE | at now",
+        "echo VALUE | su",
+        "echo VALUE | ssh web1",
+        "echo VALUE | ssh web1 sh",
+        "echo VALUE | $SHELL",
+        "echo -n VALUE 'a;b' 2>&1 | tee log |\n zsh",
+        "(echo VALUE; echo id) | zsh",
+        "if true; then echo VALUE; fi | zsh",
+        "ssh web1 'echo VALUE | zsh'",
+        "ssh web1 'echo VALUE; id' | zsh",
+        "echo \"$(echo VALUE | zsh)\"",
+        "sudo -s <<< VALUE",
     ];
-    accepted.retain(|text| ["id", "/tmp/x", "a; id"].iter().any(|value| accepts(text, value)));
+    accepted.retain(|text| ["id", "/srv/x", "a; id"].iter().any(|value| accepts(text, value)));
     assert!(accepted.is_empty(), "{accepted:#?}");
 }
 
@@ -278,28 +305,66 @@ fn program_that_may_run_its_argument_gets_no_command() {
 fn value_is_limited_by_the_program_that_receives_it() {
     for (text, safe, unsafe_value) in [
         ("doas VALUE", "203.0.113.0/24", "ann"),
-        ("unheard-of VALUE", "ann@corp.example", "/tmp/a@b"),
-        ("unheard-of VALUE", "ann", "a; id"),
-        ("doas passwd -l VALUE", "ann", "a b"),
-        ("unheard-of --user VALUE", "zoë", "a b"),
-        ("ipa user-disable VALUE", "ann", "$(id)"),
-        ("kubectl drain node VALUE", "web1", "a;b"),
-        ("docker exec web passwd -l VALUE", "ann", "a b"),
-        ("/usr/local/bin/lock VALUE", r"CORP\ws1$", r"a\"),
+        ("docker run scanner VALUE", "ann@corp.example", "/srv/a@b"),
+        ("docker run scanner VALUE", &"a".repeat(40), "dd"),
+        ("docker run scanner VALUE", &"a".repeat(128), "dd"),
+        ("doas zsh -c 'lock VALUE'", "ann", "a; id"),
+        ("watch ls VALUE", "/srv/a", "a; id"),
+        ("pwsh -c Disable-ADAccount VALUE", r"CORP\ws1$", "a; id"),
+        ("scp web1:VALUE .", "/srv/a", "$(id)"),
+        ("awk -v file=VALUE -f report", "/srv/a", "a b"),
+        ("bash lock VALUE", "ann", "a b"),
+        ("python3 -u /opt/scan.py --file VALUE", "/srv/a", "a b"),
         ("nft add element inet f bad { VALUE }", "2001:db8::7", "::1 }; flush ruleset"),
         ("python3 /opt/lock.py -u VALUE", "ann", "a b"),
         ("ssh -o User=VALUE web1 id", "ann", "a b"),
-        ("bash /opt/VALUE.sh", "scan", "../tmp/x"),
-        ("sed -i /VALUE/d list", "ann", "a/w/tmp/x"),
-        ("echo VALUE | unheard-of", "ann", "a; id"),
+        ("bash /opt/VALUE.sh", "scan", "../srv/x"),
+        ("sed -i /VALUE/d list", "ann", "a/w/srv/x"),
+        ("echo \"/opt/unlock VALUE\" | at now + 1 hour", "ann", "a; id"),
+        ("echo passwd -l VALUE | sudo -s", "ann", "a; id"),
+        ("echo VALUE | ssh web1 'cat >> list'", "ann", "a b"),
+        ("echo VALUE | sh -c 'cat >> list'", "ann", "a b"),
+        ("echo VALUE | grep -E 'bash|zsh'", "ann", "a b"),
+        ("cat setup | sh; usermod -L VALUE", "ann", "a b"),
     ] {
         assert!(accepts(text, safe), "{text} with {safe}");
         assert!(!accepts(text, unsafe_value), "{text} with {unsafe_value}");
     }
-    for text in ["sudo usermod -L VALUE || true", "echo VALUE | tee log", "env A=VALUE unheard-of"]
-    {
-        assert!(accepts(text, "Ann O'Neil; $x"), "{text}");
-    }
+}
+
+#[test]
+fn script_or_ordinary_program_gets_any_text() {
+    let mut refused = vec![
+        "/opt/quarantine VALUE",
+        "/opt/report run --command \"VALUE\"",
+        "$HOME/bin/lock 'VALUE'",
+        "$LOCK VALUE",
+        "zsh /opt/lock -c VALUE",
+        "pwsh -File lock.ps1 -Name VALUE",
+        "clamdscan VALUE",
+        "cscli decisions add --reason VALUE",
+        "useradd -c VALUE guest",
+        "tar -c VALUE",
+        "rsync -a VALUE vault:",
+        "find /home -name VALUE -exec mv {} VALUE \\;",
+        "[[ -e VALUE ]]",
+        "sudo usermod -L VALUE || true",
+        "env A=VALUE unheard-of",
+        "doas -u VALUE passwd -l VALUE",
+        "systemd-run --no-block /opt/lock VALUE",
+        "runuser -u ann -- lock VALUE",
+        "docker exec -it ipa ipa user-disable VALUE",
+        "kubectl exec VALUE -- lock VALUE",
+        "nft list ruleset > VALUE",
+        "echo VALUE | unheard-of",
+        "echo VALUE | (cd /tmp; cat)",
+        "echo 'VALUE|' | tee log",
+        "grep -E 'Failed|Invalid' log; logger VALUE",
+        "logger VALUE && cat setup | zsh",
+    ];
+    let values = ["/srv/a b", r"CORP\ann", "WS1$", "o'neil@corp.example", "a; $(id)"];
+    refused.retain(|text| !values.iter().all(|value| accepts(text, value)));
+    assert!(refused.is_empty(), "{refused:#?}");
 }
 
 #[test]

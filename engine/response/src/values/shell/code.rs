@@ -12,9 +12,29 @@ pub fn unfinished_code(words: &[String]) -> Option<String> {
         }
         "eval" => Some(arguments.join(" ").trim_start_matches("-- ").to_owned()),
         "ssh" => ssh_code(arguments),
-        "su" => su_code(arguments),
+        "runuser" | "su" => su_code(arguments),
+        "powershell" | "powershell.exe" | "pwsh" | "pwsh.exe" => powershell_code(arguments),
+        "parallel" | "watch" if !is_at_number(arguments) => joined_operands(arguments),
         _ => None,
     }
+}
+
+/// Joins the words after the leading options and their numeric values.
+pub fn joined_operands(arguments: &[String]) -> Option<String> {
+    let is_operand = |word: &String| !word.starts_with(['-', ':']) && word.parse::<f64>().is_err();
+    let start = arguments.iter().position(is_operand)?;
+    Some(arguments[start..].join(" "))
+}
+
+/// Returns whether the last word is the number of jobs or seconds, as in `watch -n 5`.
+fn is_at_number(arguments: &[String]) -> bool {
+    matches!(arguments, [option, _] if option == "-j" || option == "-n")
+}
+
+fn powershell_code(arguments: &[String]) -> Option<String> {
+    let is_command = |word: &String| matches!(word.to_lowercase().as_str(), "-c" | "-command");
+    let option = arguments.iter().position(is_command)?;
+    Some(arguments[option + 1..].join(" "))
 }
 
 fn short_options(word: &str) -> Option<&str> {

@@ -3,7 +3,7 @@
 //! The program is not always the first word. Assignments, redirections and words such as `if` may
 //! precede it, as in `if LANG=C 2>log grep …`, and so may wrappers such as `sudo -n`.
 
-use super::code::unfinished_code;
+use super::code::{joined_operands, unfinished_code};
 use super::tolerance::Tolerance;
 use super::wrapper::WrapperArguments;
 
@@ -41,8 +41,12 @@ struct SimpleCommand {
     word: String,
     /// Whether that word is the target of a redirection.
     is_redirection: bool,
+    /// Whether the last redirection is one of the input.
+    is_input: bool,
     /// The last wrapper before the program.
     wrapper: Option<WrapperArguments>,
+    /// Whether any wrapper was a launcher.
+    has_launcher: bool,
     is_past_first_word: bool,
     has_program: bool,
     /// The program and its finished arguments, without quotes.
@@ -70,11 +74,11 @@ impl CommandPosition {
     /// Returns the values that are safe at this position.
     pub fn tolerance(&self) -> Tolerance {
         let current = &self.current;
-        if !self.is_at_argument() {
+        if !self.is_at_data() {
             return Tolerance::Inert;
         }
         if current.is_redirection {
-            return self.input_tolerance();
+            return if current.is_input { self.input_tolerance() } else { Tolerance::Text };
         }
         match current.inner_position(self.depth) {
             // The inner shell reads the value without its quotes.
@@ -85,15 +89,42 @@ impl CommandPosition {
 
     /// Returns the values that are safe in the current command's standard input.
     pub fn input_tolerance(&self) -> Tolerance {
-        Tolerance::of_input(&self.current.words)
+        let current = &self.current;
+        // Without a program, `sudo -s` and `ssh HOST` start a shell.
+        if !current.has_program || self.depth > MAX_DEPTH {
+            return Tolerance::Inert;
+        }
+        match current.inner_position(self.depth) {
+            Some(inner) => inner.input_tolerance(),
+            None => Tolerance::of_input(&current.words),
+        }
+    }
+
+    /// Returns the values that are safe here even if a shell runs the command's output, as in
+    /// `echo unlock VALUE | at noon`.
+    pub fn output_tolerance(&self) -> Tolerance {
+        let code = match self.current.all_words().split_first() {
+            Some((program, arguments)) if program == "echo" => joined_operands(arguments),
+            _ => None,
+        };
+        code.map_or(Tolerance::Inert, |code| Self::after(&code).tolerance().min(Tolerance::Word))
+    }
+
+    pub fn is_in_nested_code(&self) -> bool {
+        self.current.inner_position(self.depth).is_some()
     }
 
     pub fn is_in_parentheses(&self) -> bool {
         !self.outer.is_empty()
     }
 
-    /// Returns whether the next character is data for the program or for a wrapper.
+    /// Returns whether the next character may be data, as opposed to naming a program for certain.
     pub fn is_at_argument(&self) -> bool {
+        self.current.has_launcher || self.is_at_data()
+    }
+
+    /// Returns whether the next character is data for the program or for a wrapper.
+    fn is_at_data(&self) -> bool {
         let current = &self.current;
         // A first word may set a variable of the shell itself, as in `A=VALUE; $A`.
         let is_setting = current.is_past_first_word
@@ -148,6 +179,7 @@ impl CommandPosition {
                 }
                 current.end_word();
                 current.is_redirection = true;
+                current.is_input = separator == '<';
             }
             // These complete the operators `>&` and `>|`.
             '&' | '|' if current.is_redirection && current.word.is_empty() => {}
@@ -166,10 +198,13 @@ impl SimpleCommand {
 
     /// Returns the position in the shell code that the unfinished word is part of, if any.
     fn inner_position(&self, depth: usize) -> Option<CommandPosition> {
-        let mut words = self.words.clone();
-        words.push(unquote(&self.word));
-        let code = unfinished_code(&words)?;
+        let code = unfinished_code(&self.all_words())?;
         Some(CommandPosition { depth: depth + 1, ..CommandPosition::after(&code) })
+    }
+
+    /// Returns `words` and the unfinished word.
+    fn all_words(&self) -> Vec<String> {
+        self.words.iter().cloned().chain([unquote(&self.word)]).collect()
     }
 
     /// Returns whether the unfinished word sets a variable that is not known to choose code.
@@ -197,7 +232,7 @@ impl SimpleCommand {
 
         let word = unquote(&word);
         if self.has_program {
-            self.words.push(word);
+            self.push_word(word);
             return;
         }
 
@@ -209,7 +244,18 @@ impl SimpleCommand {
         self.wrapper = WrapperArguments::after(&word);
         self.has_program = self.wrapper.is_none();
         if self.has_program {
-            self.words.push(word);
+            self.push_word(word);
+        }
+    }
+
+    /// Adds the program or an argument. After a launcher, the search for the program starts again.
+    fn push_word(&mut self, word: String) {
+        self.words.push(word);
+        if let Some(launcher) = WrapperArguments::after_launcher(&self.words) {
+            self.wrapper = Some(launcher);
+            self.has_launcher = true;
+            self.has_program = false;
+            self.words.clear();
         }
     }
 }

@@ -1,46 +1,44 @@
 //! Decides which values an argument of a program tolerates.
 //!
-//! Quoting protects a value from the shell, but not from a program that runs its arguments. Those
-//! cannot all be listed. Only programs that are known to take data therefore get any text. All
-//! others get one word without syntax, and where it looks like code, not even a program's name.
+//! Quoting protects a value from the shell, but not from a program that runs its arguments. The
+//! programs that are known to do so are listed here. All others, such as a site's own scripts, get
+//! any text: otherwise an attacker could escape containment with a space in a name.
 
-use crate::values::validate;
+use crate::values::{is_hex, validate};
 
-/// Programs that treat their arguments as data. All lists here are separated by spaces.
-const TEXT_PROGRAMS: &str = "[ basename cat chage chattr chgrp chmod chown cp curl cut date \
-    deluser dig dirname du echo egrep faillock fgrep file getent gpasswd grep groups gzip head \
-    host id ip6tables ipset iptables journalctl jq kill killall last lastb lastlog ln logger \
-    loginctl ls lsof mail mailx md5sum mkdir mv nslookup passwd pgrep pidof ping pkill printf ps \
-    readlink realpath rm rmdir setfacl sha1sum sha256sum shred smbpasswd sort stat strings tail \
-    tee test touch tr ufw uniq userdel usermod wall wc whois";
+/// Programs whose first operand is code or a script, without their version numbers. `shell` stands
+/// for `$SHELL`. All lists here are separated by spaces.
+const INTERPRETERS: &str = "ash awk bash csh dash fish gawk ksh lua mawk mksh node perl php \
+    powershell pwsh python ruby sed sh shell source tcsh trap zsh";
 
-/// Programs whose operands are names and paths, but which may evaluate other text.
-const WORD_PROGRAMS: &str = "[[ case cd clamscan conntrack crontab find firewall-cmd ifconfig \
-    ifdown ifup mysql nft nmap pfctl psql redis-cli rsync scp service sftp ss ssh su systemctl \
-    tar tcpdump traceroute umount wget yara zip";
+/// Programs that parse their arguments and input in a command language.
+const EVALUATORS: &str = "cmd mysql nft psql sg sqlite tmux";
 
-/// Programs whose first operand is code or a script, without their version numbers.
-const INTERPRETERS: &str = "ash awk bash csh dash fish gawk ksh lua mawk mksh node perl php pwsh \
-    python ruby sed sh source tcsh zsh";
+/// Programs that run their input, unless `-c` gives them a command.
+const INPUT_RUNNERS: &str = "at batch crontab runuser su";
 
-/// Programs that run their first operand, and whose options `wrapper` does not describe.
-const LAUNCHERS: &str = ". busybox chrt doas nsenter parallel pkexec runuser screen setpriv \
-    strace systemd-run taskset unshare watch";
+/// Programs that may pass the path in `HOST:PATH` to a remote shell.
+const REMOTE_COPIERS: &str = "rsync scp";
 
-/// The endings of options and settings whose value is a name, as in `--user` and `HostName=`.
-const NAME_OPTIONS: &str = "-id account address domain host name port user";
+/// Returns the options of `program` whose value is a command, or may name one.
+fn command_options(program: &str) -> &'static str {
+    match program {
+        "nmap" => "--script",
+        "rsync" => "-e --rsh --rsync-path",
+        "scp" | "sftp" => "-D -F -S -o",
+        "script" | "sg" => "-c --command",
+        "ssh" => "-F -I -o",
+        "tar" => "-F -I --checkpoint-action --to-command --use-compress-program",
+        "tcpdump" => "-z",
+        _ => "",
+    }
+}
 
-/// The endings of options and settings whose value is code, as in `--to-command`.
-const CODE_OPTIONS: &str = "-c -e cmd command eval exec execute program rsh script shell";
-
-/// The arguments after which another program is named, as in `docker exec`.
-const RUNNING_ARGUMENTS: &str = "-exec -execdir -ok -okdir exec run";
-
-/// The directories of the system's programs, as opposed to the site's own scripts.
-const SYSTEM_DIRECTORIES: &str = "/bin /sbin /usr/bin /usr/sbin";
+/// The hex digits in MD5, SHA-1, SHA-256 and SHA-512. Shorter hex may be a program: `dd`.
+const HASH_LENGTHS: [usize; 4] = [32, 40, 64, 128];
 
 /// The variable types whose values cannot be commands.
-const INERT_TYPES: &str = "ipv4-addr ipv6-addr float mac-addr md5-hash sha256-hash uuid";
+const INERT_TYPES: &str = "ipv4-addr ipv6-addr float mac-addr uuid";
 
 /// The values that are safe in an argument. Each level includes the earlier ones.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -61,22 +59,23 @@ impl Tolerance {
         let Some((path, finished)) = words.split_first() else { return Self::Text };
         let arguments = Arguments { finished, unfinished };
 
-        if is_listed(TEXT_PROGRAMS, program_name(path)) {
-            Self::Text
-        } else if is_interpreter(path) {
-            arguments.for_interpreter()
-        } else if is_own_script(path) {
-            Self::Word
-        } else {
-            arguments.for_program(program_name(path))
+        if path == "." || is_interpreter(path) {
+            return arguments.for_interpreter();
+        }
+
+        // Any program may be a launcher that is not listed, as in `launch sh -c VALUE`.
+        match words.windows(2).position(|pair| is_interpreter(&pair[0]) && pair[1] == "-c") {
+            Some(start) => Self::after(&words[start..], unfinished),
+            None => arguments.for_program(&program_name(path)),
         }
     }
 
     /// Returns the tolerance of the standard input of the command that consists of `words`.
     pub fn of_input(words: &[String]) -> Self {
-        let tolerance = Self::after(words, "");
-        let may_read_code = words.iter().any(|word| is_interpreter(word));
-        if may_read_code { tolerance } else { tolerance.max(Self::Word) }
+        let runs_input =
+            words.first().is_some_and(|path| is_listed(INPUT_RUNNERS, &program_name(path)));
+        let has_command = words.iter().any(|word| word == "-c");
+        if runs_input && !has_command { Self::Inert } else { Self::after(words, "") }
     }
 
     pub fn check(self, value: &str) -> Result<(), &'static str> {
@@ -85,10 +84,10 @@ impl Tolerance {
             _ if is_inert(value) => Ok(()),
             Self::Inert => {
                 Err("the program might run it, so it must be an address, a number or a \
-                hash; pass other values to a script of your own, called by its path")
+                hash; pass other values to a script of your own")
             }
             _ if !is_word(value) => Err("the program might evaluate it, so it must be one word \
-                without shell syntax; pass other text with `env NAME=VALUE`"),
+                without shell syntax; pass other text to a script of your own"),
             Self::Name if value.contains('/') || value.starts_with('.') => {
                 Err("the program might run it, so it must not be a path")
             }
@@ -106,16 +105,14 @@ struct Arguments<'a> {
 
 impl Arguments<'_> {
     fn for_interpreter(&self) -> Tolerance {
-        // A bare word may be an option's value, as in `bash -o pipefail`.
-        let is_code = |word: &String| !word.starts_with(['-', '+']) && !is_bare_word(word);
-        let has_code = self.finished.iter().any(is_code)
-            || self.finished.windows(2).any(|pair| pair[0] == "-m");
+        let previous = self.previous();
         // Options before a script are the interpreter's own, and may add more code.
-        let is_data = self.option().is_none()
-            || self.has_option(NAME_OPTIONS)
-            || self.operands().any(is_code);
+        let adds_code = [previous, self.unfinished].into_iter().any(is_code_option);
 
-        if has_code && is_data {
+        if self.has_script() || (self.has_code() && !adds_code) {
+            Tolerance::Text
+        } else if previous == "-v" && self.unfinished.contains('=') {
+            // This sets a variable of awk.
             Tolerance::Word
         } else if self.unfinished.trim().is_empty() || self.unfinished.starts_with('-') {
             Tolerance::Inert
@@ -124,97 +121,79 @@ impl Arguments<'_> {
         }
     }
 
+    /// Returns whether some argument is neither an option nor possibly an option's value.
+    fn has_script(&self) -> bool {
+        self.finished.first().is_some_and(|word| !is_option(word))
+            || self.finished.windows(2).any(|pair| !is_option(&pair[0]) && !is_option(&pair[1]))
+    }
+
+    /// Returns whether code or a script follows an option, unlike in `bash -o pipefail`.
+    fn has_code(&self) -> bool {
+        self.finished.windows(2).any(|pair| {
+            let is_announced = pair[0] == "-m" || is_code_option(&pair[0]);
+            !is_option(&pair[1]) && (is_announced || !is_bare_word(&pair[1]))
+        })
+    }
+
     fn for_program(&self, program: &str) -> Tolerance {
-        if self.has_option(NAME_OPTIONS) {
-            return Tolerance::Word;
-        }
+        let mut options = command_options(program).split_whitespace();
+        let command = options.find_map(|option| self.value_of(option));
+        let is_remote_path = is_listed(REMOTE_COPIERS, program) && self.unfinished.contains(':');
 
-        // Many of OpenSSH's settings and files name a command.
-        let configures_ssh = matches!(program, "scp" | "sftp" | "ssh")
-            && self.option().is_some_and(|option| option.contains(['o', 'D', 'F', 'I', 'S']));
-        let has_operands = is_listed(WORD_PROGRAMS, program)
-            || self.operands().any(|word| is_bare_word(word) || is_own_script(word));
-
-        if configures_ssh || self.may_start_command() {
+        if command.is_some_and(awaits_program) {
             Tolerance::Inert
-        } else if has_operands {
+        } else if command.is_some() || is_remote_path || is_listed(EVALUATORS, program) {
             Tolerance::Word
-        } else if is_listed(LAUNCHERS, program) || program.contains('$') {
-            Tolerance::Inert
         } else {
-            // An unknown program may be a launcher too, and a path could name an attacker's file.
-            Tolerance::Name
+            Tolerance::Text
         }
     }
 
-    /// Returns whether the arguments announce a command that the value could name.
-    fn may_start_command(&self) -> bool {
-        for (index, word) in self.finished.iter().enumerate() {
-            let rest = &self.finished[index + 1..];
-            // As an argument, `node` and `source` are ordinary nouns.
-            if is_interpreter(word) && !is_listed("node source", word) {
-                let inner = Arguments { finished: rest, unfinished: self.unfinished };
-                return inner.for_interpreter() < Tolerance::Word;
-            }
-            if is_listed(RUNNING_ARGUMENTS, word)
-                && !rest.iter().any(|word| is_listed(TEXT_PROGRAMS, program_name(word)))
-            {
-                return true;
-            }
+    /// Returns the start of `option`'s value, if the unfinished argument holds it.
+    fn value_of(&self, option: &str) -> Option<&str> {
+        if self.previous() == option {
+            return Some(self.unfinished);
         }
-        self.has_option(CODE_OPTIONS)
+        self.unfinished.strip_prefix(option)
     }
 
-    /// Returns the arguments that are neither options nor possibly their values.
-    fn operands(&self) -> impl Iterator<Item = &String> {
-        let pairs = self
-            .finished
-            .windows(2)
-            .filter(|pair| pair[0] == "--" || !pair[0].starts_with(['-', '+']));
-        let candidates = self.finished.first().into_iter().chain(pairs.map(|pair| &pair[1]));
-        candidates.filter(|word| !word.starts_with('-'))
+    fn previous(&self) -> &str {
+        self.finished.last().map_or("", String::as_str)
     }
+}
 
-    /// Returns the option that the value may belong to.
-    fn option(&self) -> Option<&str> {
-        let previous = self.finished.last().map_or("", String::as_str);
-        [self.unfinished, previous].into_iter().find(|word| word.starts_with('-'))
-    }
-
-    /// Returns whether the value directly follows an option or setting with one of `endings`.
-    fn has_option(&self, endings: &str) -> bool {
-        let name = match self.unfinished {
-            "" => self.option().filter(|option| !option.contains('=')),
-            start if start.contains('=') => start.strip_suffix('='),
-            start => Some(start).filter(|start| start.starts_with('-')),
-        };
-        let name = name.unwrap_or_default().to_lowercase();
-        endings.split(' ').any(|ending| name.ends_with(ending))
-    }
+/// Returns whether a program follows this start of an option's value, such as `ProxyCommand=`.
+fn awaits_program(start: &str) -> bool {
+    let setting = start.trim_end_matches(['=', ' ']).to_lowercase();
+    setting.is_empty() || setting.ends_with("command") || setting.ends_with("exec")
 }
 
 fn is_listed(list: &str, word: &str) -> bool {
     list.split(' ').any(|entry| entry == word)
 }
 
-fn program_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
+/// Returns `python` for `/usr/bin/python3.13`, `python.exe` and `${PYTHON}` alike.
+fn program_name(path: &str) -> String {
+    let name = path.rsplit('/').next().unwrap_or(path).trim_end_matches(".exe");
+    let unversioned = name.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.');
+    unversioned.trim_matches(['$', '{', '}']).to_lowercase()
 }
 
 fn is_interpreter(path: &str) -> bool {
-    let name = program_name(path).trim_end_matches(|c: char| c.is_ascii_digit() || c == '.');
-    is_listed(INTERPRETERS, name)
+    is_listed(INTERPRETERS, &program_name(path))
 }
 
-fn is_own_script(path: &str) -> bool {
-    match path.rsplit_once('/') {
-        Some((_, name)) if is_listed(WORD_PROGRAMS, name) => false,
-        Some((directory, _)) => !is_listed(SYSTEM_DIRECTORIES, directory),
-        None => path.ends_with(".sh") || path.ends_with(".py"),
-    }
+fn is_option(word: &str) -> bool {
+    word.starts_with(['-', '+'])
 }
 
-/// Returns whether `word` has the form of a subcommand, such as `user-disable`.
+/// Returns whether `word` is an option that gives an interpreter code.
+fn is_code_option(word: &str) -> bool {
+    let name = word.split('=').next().unwrap_or(word);
+    is_listed("-E -c -e -ne -pe --eval --expression --source", name)
+}
+
+/// Returns whether `word` has the form of a setting, such as `pipefail`.
 fn is_bare_word(word: &str) -> bool {
     // An earlier value appears as one letter.
     word.len() > 1 && word.chars().all(|c| c.is_ascii_alphabetic() || c == '-' || c == '_')
@@ -226,6 +205,7 @@ fn is_inert(value: &str) -> bool {
             && part.chars().all(|c| c.is_alphanumeric() || "._-".contains(c))
     };
     value.split_once('@').is_some_and(|(user, domain)| is_name(user) && is_name(domain))
+        || (is_hex(value) && HASH_LENGTHS.contains(&value.len()))
         || INERT_TYPES.split(' ').any(|kind| validate("", kind, value).is_ok())
 }
 

@@ -2,6 +2,9 @@
 //!
 //! A *wrapper* is a program that runs another one. In `timeout -s KILL 5 grep …`, it has an option
 //! with a value and one operand, and the next word is again a program.
+//!
+//! A *launcher* is a wrapper after which that is only likely. In `taskset -p ff 7` and
+//! `docker run scanner 192.0.2.7`, the last word is data.
 
 struct Wrapper {
     name: &'static str,
@@ -41,6 +44,40 @@ const WRAPPERS: &[Wrapper] = &[
     ),
 ];
 
+const LAUNCHERS: &[Wrapper] = &[
+    Wrapper::new("busybox", "", ""),
+    Wrapper { operands: 1, ..Wrapper::new("chrt", "DPT", "") },
+    Wrapper::new("doas", "Cau", ""),
+    Wrapper::new("nsenter", "GSt", "setgid setuid target"),
+    Wrapper::new("pkexec", "u", "user"),
+    Wrapper::new("screen", "STcehpt", ""),
+    Wrapper::new("setpriv", "", "ambient-caps bounding-set groups inh-caps regid reuid"),
+    Wrapper::new("sshpass", "Pdfp", ""),
+    Wrapper::new("strace", "EPeopsu", ""),
+    Wrapper::new(
+        "systemd-run",
+        "EHMpu",
+        "description gid host machine nice on-active on-calendar property service-type setenv \
+         slice timer-property uid unit working-directory",
+    ),
+    Wrapper { operands: 1, ..Wrapper::new("taskset", "", "") },
+    Wrapper::new("unshare", "GRSw", "map-group map-user root setgid setuid wd"),
+];
+
+/// The launcher of `docker exec` and its like, whose operand is a container, an image or a pod.
+const CONTAINER: Wrapper = Wrapper {
+    name: "container",
+    short_options: "cehlmnpuvw",
+    long_options: "cap-add container context env env-file mount name namespace network user \
+        volume workdir",
+    operands: 1,
+};
+
+const FIND_EXEC: Wrapper = Wrapper::new("find", "", "");
+
+/// The launcher of `ip netns exec` and `runuser -u`, whose operand is a namespace or a user.
+const SWITCH: Wrapper = Wrapper { operands: 1, ..Wrapper::new("switch", "Gg", "group") };
+
 impl Wrapper {
     const fn new(
         name: &'static str,
@@ -57,6 +94,8 @@ impl Wrapper {
             "env" if option.starts_with("--") => option.starts_with("--s"),
             "env" => option.starts_with('-') && option.contains('S'),
             "flock" => option == "-c" || option.starts_with("--command"),
+            "container" => option.starts_with("--entrypoint"),
+            "systemd-run" => word.contains("Exec") && word.ends_with('='),
             _ => false,
         }
     }
@@ -86,13 +125,29 @@ impl WrapperArguments {
     /// Returns the position after `program`, if that is the name or path of a wrapper.
     pub fn after(program: &str) -> Option<Self> {
         let name = program.rsplit('/').next()?;
-        let wrapper = WRAPPERS.iter().find(|wrapper| wrapper.name == name)?;
-        Some(Self {
+        WRAPPERS.iter().find(|wrapper| wrapper.name == name).map(Self::new)
+    }
+
+    /// Returns the position after a command's `words`, if the last one makes it a launcher.
+    pub fn after_launcher(words: &[String]) -> Option<Self> {
+        let name = words.first()?.rsplit('/').next()?;
+        let launcher = match (name, words.last()?.as_str()) {
+            ("docker" | "docker-compose" | "kubectl" | "podman", "exec" | "run") => &CONTAINER,
+            ("ip", "exec") | ("runuser", "-u" | "--user") => &SWITCH,
+            // After its first action, `find` is no longer the current program.
+            (_, "-exec" | "-execdir") | ("find", "-ok" | "-okdir") => &FIND_EXEC,
+            _ => LAUNCHERS.iter().find(|launcher| launcher.name == name)?,
+        };
+        Some(Self::new(launcher))
+    }
+
+    const fn new(wrapper: &'static Wrapper) -> Self {
+        Self {
             wrapper,
             awaits_option_value: false,
             operands_left: wrapper.operands,
             awaits_command: false,
-        })
+        }
     }
 
     /// Advances past `word` if it is one of the wrapper's own arguments, and returns whether it is.
@@ -112,16 +167,18 @@ impl WrapperArguments {
 
     /// Returns whether text added to the unfinished `word` is an option's value or an operand.
     pub fn is_at_value(&self, word: &str) -> bool {
+        if self.awaits_command || self.wrapper.has_command_option(word) {
+            return false;
+        }
         if self.awaits_option_value {
             return true;
         }
         if word.starts_with('-') {
-            let has_value = if word.starts_with("--") {
+            return if word.starts_with("--") {
                 word.contains('=')
             } else {
                 self.wrapper.after_option(word).is_some()
             };
-            return has_value && !self.wrapper.has_command_option(word);
         }
         self.operands_left > 0
     }
