@@ -17,8 +17,9 @@ pub const LEDGER_FOLD_ENTRIES: u64 = 256;
 /// The maximum size of a checkpoint, which fits the hot entities of a shard.
 pub const MAX_CHECKPOINT_BYTES: usize = 256 << 20;
 
-/// The maximum size of an entity state entry. The largest real one is about 1,100 bytes.
-pub const MAX_ENTITY_BYTES: usize = 4_096;
+/// The maximum size of an entity state entry. Detection's have up to 4,096 bytes before packing,
+/// which adds an eighth to those without zeros, such as a full list of known values.
+pub const MAX_ENTITY_BYTES: usize = 5_120;
 
 /// The maximum size of a checkpoint, source or segment name.
 pub const MAX_KEY_BYTES: usize = 4_096;

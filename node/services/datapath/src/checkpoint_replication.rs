@@ -232,6 +232,7 @@ impl CheckpointReplicator {
             let mut latest = Vec::new();
             for (workload, epoch) in owned {
                 let mut states = changed.remove(&workload).unwrap_or_default();
+                checkpoints.remove_oversized(&mut states);
                 if let Some(version) = checkpoints.append(workload, epoch, &mut states)? {
                     latest.push(LocalCheckpoint { workload, version, states: Arc::new(states) });
                 }

@@ -22,6 +22,7 @@ use coordination::spread::WORKLOADS;
 use domain::lock;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
+use store::limits::MAX_ENTITY_BYTES;
 use store::{Commit, EntityPage, EntityState, EntityStateId, Error, Store};
 use tokio::task::JoinError;
 
@@ -201,6 +202,12 @@ impl CheckpointStore {
         written.remove(&workload);
         lock(&self.versions).remove(&workload);
         Ok(())
+    }
+
+    /// Removes and counts the entries that the store would refuse, which would stop the node.
+    pub fn remove_oversized(&self, states: &mut Vec<EntityState>) {
+        let oversized = states.extract_if(.., |state| state.bytes.len() > MAX_ENTITY_BYTES);
+        self.losses.record(Loss::EntityCheckpointEvicted, oversized.count() as u64);
     }
 
     /// Stores changes to an owned workload as its next checkpoint, unless the epoch has changed.

@@ -49,6 +49,20 @@ fn version_advances_only_on_complete_contiguous_checkpoint() {
 }
 
 #[test]
+fn oversized_state_is_counted_and_left_out() {
+    let dir = tempfile::tempdir().unwrap();
+    let checkpoints = open(&dir);
+    checkpoints.claim(7, 4, None).unwrap();
+    let sized = |key, length| EntityState { bytes: vec![1; length], ..state(key, (0, 0)) };
+    let mut states = vec![sized(1, MAX_ENTITY_BYTES), sized(2, MAX_ENTITY_BYTES + 1)];
+
+    checkpoints.remove_oversized(&mut states);
+    checkpoints.append(7, 4, &mut states).unwrap();
+    assert_eq!(stamps(&checkpoints), [(1, (4, 2))]);
+    assert_eq!(checkpoints.losses.total(Loss::EntityCheckpointEvicted), 1);
+}
+
+#[test]
 fn stale_epoch_is_fenced() {
     let dir = tempfile::tempdir().unwrap();
     let checkpoints = open(&dir);
