@@ -10,7 +10,7 @@
 use super::retained_text::RetainedText;
 use super::sorting::{Probe, SortedPass, UnpackedInput};
 use super::{Error, ShipOutcome, ShipperContext, run_blocking};
-use crate::adapters::positions::{LogPosition, is_growing};
+use crate::adapters::positions::{LogPosition, PinnedPath, is_growing};
 use admin::SourceProgress;
 use datapath::client::{IngestClient, LogBuffer, SendProgress};
 use host::follow::{POLL_INTERVAL, Step};
@@ -131,6 +131,8 @@ pub(super) struct Feed {
     pub outcome: ShipOutcome,
     /// `None` while a blocking read owns the reader, which then comes back through `reading`.
     reader: Option<Reader>,
+    /// Present for a regular file that is read once.
+    file: Option<PinnedPath>,
     /// A read that is still blocked, for example on an idle pipe.
     reading: Option<JoinHandle<(ReadOutcome, Reader)>>,
     /// The log being sent. `None` between the files of a followed log, and after the end.
@@ -154,6 +156,7 @@ impl Feed {
         Self {
             outcome: ShipOutcome { name: location.to_string(), ..ShipOutcome::default() },
             reader: Some(reader),
+            file: None,
             reading: None,
             current: None,
             sorting: None,
@@ -186,6 +189,7 @@ impl Feed {
     ) -> Result<Option<Self>, Error> {
         let name = ctx.config.name.clone();
         let name = name.as_deref();
+        let file = PinnedPath::new(location);
         let from = location.clone();
         let head_len = name.map_or(0, |name| ctx.positions.head_bytes(name));
 
@@ -230,9 +234,10 @@ impl Feed {
         let mut feed = Self::new(location, Reader::Once(input, location.clone()));
         let mut current = ActiveLog::start(ctx, position, before, None)?;
         // A stream holds records back until a part is full, which may take a pipe any time.
-        if matches!(location, InputLocation::File(path) if path.is_file()) {
+        if file.is_some() {
             current.log.allow_streaming();
         }
+        feed.file = file;
         feed.current = Some(current);
         Ok(Some(feed))
     }
@@ -252,11 +257,7 @@ impl Feed {
     /// Starts a sorted pass if this is a file that is out of order. The buffers of all files may
     /// take `limit` more bytes; returns how many this one takes.
     pub async fn sort(&mut self, ctx: &mut ShipperContext, limit: usize) -> Result<usize, Error> {
-        let (Some(Reader::Once(_, InputLocation::File(path))), Some(current)) =
-            (&self.reader, &mut self.current)
-        else {
-            return Ok(0);
-        };
+        let (Some(file), Some(current)) = (&self.file, &mut self.current) else { return Ok(0) };
 
         // The cluster recognizes resent records only in the order in which they were first sent. If
         // it has analyzed some beyond `from`, a new sorted pass would count them twice.
@@ -267,7 +268,7 @@ impl Feed {
 
         let options = &ctx.config.options;
         let (probe, buffered) =
-            SortedPass::probe(path, &current.position, options, limit, &ctx.text_budget).await?;
+            SortedPass::probe(file, &current.position, options, limit, &ctx.text_budget).await?;
         match probe {
             Probe::Unsorted(pass) => {
                 current.position.sorting = Some(pass.plan);

@@ -64,6 +64,8 @@ pub enum Error {
     Sorting(#[from] pipeline::inputs::Error),
     #[error("internal error: the log reader panicked; please report this")]
     Panicked,
+    #[error("the file was rotated while it was being opened: run the command again")]
+    Rotated,
     #[error("a pipe needs a source name: set one with --source")]
     UnnamedPipe,
     /// The source name is already in use, and there is no saved position for it.

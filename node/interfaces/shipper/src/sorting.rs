@@ -8,7 +8,7 @@
 //! command `watchfire detect`. A `SortPlan` holds everything that determines that order.
 
 use super::Error;
-use super::adapters::positions::{LogPosition, SortPlan, is_growing};
+use super::adapters::positions::{LogPosition, PinnedPath, SortPlan, is_growing};
 use super::retained_text::{RetainedText, TextBudget};
 use super::run_blocking;
 use datapath::client::{self, LogBuffer};
@@ -62,12 +62,13 @@ impl SortedPass {
     /// Reads ahead from `position`, buffering at most `limit` bytes. Also returns the bytes that
     /// `detect` would hold for the file at this point.
     pub async fn probe(
-        path: &Path,
+        file: &PinnedPath,
         position: &LogPosition,
         options: &DecoderOptions,
         limit: usize,
         budget: &TextBudget,
     ) -> Result<(Probe, usize), Error> {
+        let path = &file.path;
         let location = InputLocation::File(path.to_owned());
         let start = position.at.offset;
         let Some(length) = length(path)? else { return Ok((Probe::InOrder(None), 0)) };
@@ -87,6 +88,11 @@ impl SortedPass {
 
         let mut reader = SortingReader::new(path, input, position, plan, options, budget);
         let first = reader.next_batch().await?.filter(|_| reader.sorter.is_reordering());
+        // Another file's records must not be sent under this one's source name.
+        if !file.has_same_file() {
+            return Err(Error::Rotated);
+        }
+
         let buffered = reader.sorter.buffered_bytes();
         // There is no pass if the file is in order, or if the stream's name would be too long.
         let Some((first, stream)) = first.zip(stream_name(&position.source, &plan.to_string()))
@@ -237,7 +243,8 @@ mod tests {
         let position = PositionStore::load(path.join("none")).for_file(path, path, None).unwrap();
         let options = DecoderOptions::default();
         let budget = TextBudget::default();
-        let probed = SortedPass::probe(path, &position, &options, 1 << 20, &budget).await;
+        let pinned = PinnedPath::new(&InputLocation::File(path.into())).unwrap();
+        let probed = SortedPass::probe(&pinned, &position, &options, 1 << 20, &budget).await;
         let mut input = match probed.unwrap().0 {
             Probe::InOrder(input) => input?,
             Probe::Unsorted(mut pass) => {
@@ -262,6 +269,22 @@ mod tests {
         for text in [log(|n| n), log(|n| n * 7_919 % 12_000), log(|n| 12_000 - n)] {
             assert!(second_pass(&text, 0).await == Some(text));
         }
+    }
+
+    #[tokio::test]
+    async fn rotated_file_is_not_taken_for_the_opened_one() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("auth.log");
+        std::fs::write(&path, log(|n| n)).unwrap();
+        let pinned = PinnedPath::new(&InputLocation::File(path.clone())).unwrap();
+        let position = PositionStore::load(path.join("none")).for_file(&path, &path, None).unwrap();
+
+        std::fs::rename(&path, dir.path().join("auth.log.1")).unwrap();
+        std::fs::write(&path, log(|n| n + 12_000)).unwrap();
+        let options = DecoderOptions::default();
+        let budget = TextBudget::default();
+        let probed = SortedPass::probe(&pinned, &position, &options, 1 << 20, &budget).await;
+        assert!(matches!(probed, Err(Error::Rotated)));
     }
 
     #[tokio::test]

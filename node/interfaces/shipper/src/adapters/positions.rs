@@ -7,7 +7,9 @@
 use domain::SourceId;
 use host::files::{self, read};
 use host::read::ByteSource;
-use host::rotation::{HEAD_BYTES, LogFile, MAX_PREFIX_BYTES, identifying_prefix, is_same_log};
+use host::rotation::{
+    self, HEAD_BYTES, LogFile, MAX_PREFIX_BYTES, identifying_prefix, is_same_log,
+};
 use host::sealed::{self, Content};
 use host::segment::FollowCheckpoint;
 use host::{Fingerprint, InputLocation, Packing, read as reading};
@@ -16,7 +18,7 @@ use parsers::{Checkpoint, Decoder, DecoderOptions};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
-use std::fs::File;
+use std::fs::{File, Metadata};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -130,6 +132,25 @@ impl LogPosition {
             fingerprint.tail = tail;
         }
         self.at = at.clone();
+    }
+}
+
+/// A path, and the file that it referred to at one time.
+pub(crate) struct PinnedPath {
+    pub path: PathBuf,
+    file: Metadata,
+}
+
+impl PinnedPath {
+    /// Returns `None` unless the input is a regular file.
+    pub fn new(location: &InputLocation) -> Option<Self> {
+        let InputLocation::File(path) = location else { return None };
+        let file = path.metadata().ok().filter(Metadata::is_file)?;
+        Some(Self { path: path.clone(), file })
+    }
+
+    pub fn has_same_file(&self) -> bool {
+        self.path.metadata().is_ok_and(|now| rotation::id(&now) == rotation::id(&self.file))
     }
 }
 
