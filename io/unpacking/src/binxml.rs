@@ -28,6 +28,9 @@ const MAX_DEPTH: usize = 32;
 /// a value or include themselves. Typical chunks expand fivefold.
 const MAX_EXPANDED_BYTES: usize = 8 << 20;
 
+/// The size that each token counts towards that limit, because even empty items take memory.
+const TOKEN_BYTES: usize = 16;
+
 // The tokens of binary XML.
 const END_OF_STREAM: u8 = 0x00;
 const OPEN_START_TAG: u8 = 0x01;
@@ -193,7 +196,7 @@ impl<'a> RecordDecoder<'a> {
     ) -> Option<Vec<Item>> {
         let mut content = Vec::new();
         while depth < MAX_DEPTH && cursor.pos < cursor.end {
-            self.budget.charge(1)?;
+            self.budget.charge(TOKEN_BYTES)?;
             let token = cursor.u8()?;
             match token & !HAS_MORE {
                 END_OF_STREAM | END_TAG => return Some(content),
@@ -201,7 +204,7 @@ impl<'a> RecordDecoder<'a> {
                     content.push(Item::Element(self.element(token, cursor, values, depth)?));
                 }
                 INSTRUCTION_TARGET => _ = self.name(cursor)?,
-                INSTRUCTION_DATA => _ = cursor.text()?,
+                INSTRUCTION_DATA => self.budget.charge(cursor.text()?.len())?,
                 TEMPLATE_INSTANCE => content.extend(self.instance(cursor, depth)?),
                 // Its two version numbers and its flags are not needed.
                 FRAGMENT_HEADER => _ = cursor.take(3)?,
@@ -230,7 +233,7 @@ impl<'a> RecordDecoder<'a> {
 
         let mut attributes: Vec<(String, Vec<Item>)> = Vec::new();
         loop {
-            self.budget.charge(1)?;
+            self.budget.charge(TOKEN_BYTES)?;
             match cursor.u8()? & !HAS_MORE {
                 CLOSE_START_TAG => {
                     let content = self.content(cursor, values, depth + 1)?;
@@ -433,5 +436,29 @@ mod tests {
             assert!(expands(array.clone(), 10));
             assert!(!expands(array, 300));
         }
+    }
+
+    /// Returns whether a record expands that includes `xml` a thousand times.
+    fn expands_repeated(xml: &[u8]) -> bool {
+        let chunk = [xml, &[SUBSTITUTION, 0, 0, 0].repeat(1_000)].concat();
+        let mut cursor = ChunkCursor { chunk: &chunk, pos: 0, end: chunk.len() };
+        let values = [Substitution::Xml(cursor.split(xml.len()).unwrap())];
+        let decoder = RecordDecoder { budget: &Budget::new(), convert: |_| None };
+        decoder.content(&mut cursor, Some(&values), 0).is_some()
+    }
+
+    #[test]
+    fn skipped_instruction_counts_against_expansion_limit() {
+        let instruction = |units: u16| {
+            [&[INSTRUCTION_DATA][..], &units.to_le_bytes(), &b"a\x20".repeat(units.into())].concat()
+        };
+        assert!(expands_repeated(&instruction(10)));
+        assert!(!expands_repeated(&instruction(3_000)));
+    }
+
+    #[test]
+    fn empty_text_counts_against_expansion_limit() {
+        assert!(expands_repeated(&[CDATA, 0, 0].repeat(10)));
+        assert!(!expands_repeated(&[CDATA, 0, 0].repeat(600)));
     }
 }
