@@ -1,19 +1,22 @@
 //! Converts Windows event logs (EVTX) to one line of JSON per record.
 //!
 //! A log is a header followed by independent 64 KiB chunks. A full log overwrites its oldest chunk,
-//! so the oldest record may be anywhere in the file.
+//! so the oldest record may be anywhere in the file. A stream is therefore buffered completely,
+//! unless it starts with the first record that the log ever had.
 
 use crate::binxml::RecordWriter;
-use crate::codec::Seekable;
+use crate::codec::{ByteStream, Seekable};
 use crate::diagnostics::Diagnostics;
+use crate::error::Error;
 use flate2::Crc;
-use std::io::{self, Read, SeekFrom};
+use std::io::{self, Cursor, Read, SeekFrom};
 use std::iter::Chain;
 use std::ops::Range;
 
-/// The maximum size of a streamed event log, which must be buffered in memory. Hardening guides
-/// recommend 192 MiB for the Security log.
-pub(crate) const MAX_SPOOLED_BYTES: u64 = 256 << 20;
+/// The maximum size of a streamed event log, which bounds both its buffer and the time to
+/// decompress it. Hardening guides recommend 192 MiB for the Security log.
+const MAX_STREAMED_BYTES: u64 = 256 << 20;
+const STREAM_TOO_LONG: &str = "cannot stream an event log over 256 MiB: extract it to a file first";
 
 const HEADER_BYTES: u64 = 4 << 10;
 const CHUNK_BYTES: u64 = 64 << 10;
@@ -52,13 +55,18 @@ fn u64_at(bytes: &[u8], at: usize) -> u64 {
     array_at(bytes, at).map_or(0, u64::from_le_bytes)
 }
 
+/// The unread chunks of a log, oldest first.
+enum Chunks {
+    File { file: Box<dyn Seekable>, numbers: Chain<Range<u64>, Range<u64>> },
+    Stream { stream: ByteStream, offset: u64 },
+    Ended,
+}
+
 /// A reader that yields an event log as JSON lines.
 pub(crate) struct EventLog {
-    file: Box<dyn Seekable>,
+    chunks: Chunks,
     diagnostics: Diagnostics,
     dirty: bool,
-    /// The unread chunks, oldest first.
-    chunks: Chain<Range<u64>, Range<u64>>,
     text: Vec<u8>,
     consumed: usize,
     /// The error that truncated the input, returned after the available records.
@@ -66,40 +74,74 @@ pub(crate) struct EventLog {
 }
 
 impl EventLog {
-    pub fn new(
-        mut file: Box<dyn Seekable>,
-        pending_error: Option<io::Error>,
-        diagnostics: Diagnostics,
-    ) -> io::Result<Self> {
+    pub fn from_file(mut file: Box<dyn Seekable>, diagnostics: Diagnostics) -> io::Result<Self> {
         let bytes = file.seek(SeekFrom::End(0))?;
         let header = read_at(&mut file, 0, FIXED_FIELDS_BYTES as u64)?;
-        let chunks = bytes.saturating_sub(HEADER_BYTES).div_ceil(CHUNK_BYTES);
-        let oldest = oldest_chunk(&mut file, chunks)?;
+        let count = bytes.saturating_sub(HEADER_BYTES).div_ceil(CHUNK_BYTES);
+        let oldest = oldest_chunk(&mut file, count)?;
 
-        Ok(Self {
-            file,
-            diagnostics,
-            dirty: u32_at(&header, FLAGS_AT) & DIRTY != 0,
-            chunks: (oldest..chunks).chain(0..oldest),
-            text: Vec::new(),
-            consumed: 0,
-            pending_error,
-        })
+        let numbers = (oldest..count).chain(0..oldest);
+        Ok(Self::new(&header, Chunks::File { file, numbers }, diagnostics))
     }
 
-    fn convert_chunk(&mut self, number: u64) -> io::Result<()> {
-        let chunk = read_at(&mut self.file, HEADER_BYTES + number * CHUNK_BYTES, CHUNK_BYTES)?;
-        if chunk.iter().all(|b| *b == 0) {
-            return Ok(()); // Preallocated but unused.
-        }
-        // A chunk that was still being written has stale checksums.
-        if !is_chunk(&chunk) || (!self.dirty && !has_valid_checksums(&chunk)) {
-            self.diagnostics.damaged_chunk();
-            return Ok(());
+    pub fn from_stream(mut stream: ByteStream, diagnostics: Diagnostics) -> Result<Self, Error> {
+        let mut bytes = Vec::new();
+        let mut read = append(&mut stream, HEADER_BYTES + FIXED_FIELDS_BYTES as u64, &mut bytes);
+
+        // IDs start at 1, so no other chunk can be older than one with that record.
+        if read.is_ok() && bytes.get(HEADER_BYTES as usize..).and_then(first_record_id) == Some(1) {
+            let chunk_header = bytes.split_off(HEADER_BYTES as usize);
+            let stream = Box::new(Cursor::new(chunk_header).chain(stream));
+            let chunks = Chunks::Stream { stream, offset: HEADER_BYTES };
+            return Ok(Self::new(&bytes, chunks, diagnostics));
         }
 
-        self.convert_records(&chunk);
-        Ok(())
+        if read.is_ok() {
+            // One more byte reveals a log that exceeds the limit.
+            read = append(&mut stream, MAX_STREAMED_BYTES + 1 - bytes.len() as u64, &mut bytes);
+        }
+        if bytes.len() as u64 > MAX_STREAMED_BYTES {
+            return Err(Error::Unsupported(STREAM_TOO_LONG));
+        }
+        let log = Self::from_file(Box::new(Cursor::new(bytes)), diagnostics)?;
+        Ok(Self { pending_error: read.err(), ..log })
+    }
+
+    fn new(header: &[u8], chunks: Chunks, diagnostics: Diagnostics) -> Self {
+        let dirty = u32_at(header, FLAGS_AT) & DIRTY != 0;
+        Self { chunks, diagnostics, dirty, text: Vec::new(), consumed: 0, pending_error: None }
+    }
+
+    /// Returns the next chunk. The last one may be incomplete or empty.
+    fn next_chunk(&mut self) -> io::Result<Option<Vec<u8>>> {
+        match &mut self.chunks {
+            Chunks::File { file, numbers } => {
+                let Some(number) = numbers.next() else { return Ok(None) };
+                read_at(file, HEADER_BYTES + number * CHUNK_BYTES, CHUNK_BYTES).map(Some)
+            }
+            Chunks::Stream { stream, offset } => {
+                let mut chunk = Vec::with_capacity(CHUNK_BYTES as usize);
+                self.pending_error = append(stream, CHUNK_BYTES, &mut chunk).err();
+                *offset += chunk.len() as u64;
+                if *offset > MAX_STREAMED_BYTES {
+                    return Err(io::Error::other(STREAM_TOO_LONG));
+                }
+                if chunk.len() < CHUNK_BYTES as usize {
+                    self.chunks = Chunks::Ended;
+                }
+                Ok(Some(chunk))
+            }
+            Chunks::Ended => Ok(None),
+        }
+    }
+
+    fn convert_chunk(&mut self, chunk: &[u8]) {
+        // A chunk that was still being written has stale checksums.
+        if is_chunk(chunk) && (self.dirty || has_valid_checksums(chunk)) {
+            self.convert_records(chunk);
+        } else if !is_unused(chunk) {
+            self.diagnostics.damaged_chunk();
+        }
     }
 
     fn convert_records(&mut self, chunk: &[u8]) {
@@ -142,8 +184,8 @@ impl Read for EventLog {
         while self.consumed == self.text.len() {
             self.text.clear();
             self.consumed = 0;
-            match self.chunks.next() {
-                Some(number) => self.convert_chunk(number)?,
+            match self.next_chunk()? {
+                Some(chunk) => self.convert_chunk(&chunk),
                 None => return self.pending_error.take().map_or(Ok(0), Err),
             }
         }
@@ -152,6 +194,11 @@ impl Read for EventLog {
         self.consumed += n;
         Ok(n)
     }
+}
+
+/// Appends up to `limit` bytes of `source`. Those before an error are kept.
+fn append(source: &mut dyn Read, limit: u64, bytes: &mut Vec<u8>) -> io::Result<usize> {
+    source.take(limit).read_to_end(bytes)
 }
 
 fn read_at(file: &mut Box<dyn Seekable>, at: u64, limit: u64) -> io::Result<Vec<u8>> {
@@ -165,6 +212,18 @@ fn is_chunk(chunk: &[u8]) -> bool {
     chunk.starts_with(b"ElfChnk\0")
 }
 
+/// Returns whether a chunk was preallocated, but never written.
+fn is_unused(chunk: &[u8]) -> bool {
+    static ZEROS: [u8; 4 << 10] = [0; _];
+    chunk.chunks(ZEROS.len()).all(|part| ZEROS.starts_with(part))
+}
+
+/// Returns the ID of the first record in the chunk that has this header, if it has any.
+fn first_record_id(header: &[u8]) -> Option<u64> {
+    let id = u64_at(header, FIRST_RECORD_ID_AT);
+    (is_chunk(header) && id <= u64_at(header, LAST_RECORD_ID_AT)).then_some(id)
+}
+
 /// Returns the number of the chunk whose first record has the lowest ID.
 fn oldest_chunk(file: &mut Box<dyn Seekable>, chunks: u64) -> io::Result<u64> {
     const NEEDED_BYTES: u64 = (LAST_RECORD_ID_AT + size_of::<u64>()) as u64;
@@ -173,9 +232,9 @@ fn oldest_chunk(file: &mut Box<dyn Seekable>, chunks: u64) -> io::Result<u64> {
     let mut lowest_id = u64::MAX;
     for number in 0..chunks {
         let header = read_at(file, HEADER_BYTES + number * CHUNK_BYTES, NEEDED_BYTES)?;
-        let first_id = u64_at(&header, FIRST_RECORD_ID_AT);
-        let last_id = u64_at(&header, LAST_RECORD_ID_AT);
-        if is_chunk(&header) && first_id <= last_id && first_id < lowest_id {
+        if let Some(first_id) = first_record_id(&header)
+            && first_id < lowest_id
+        {
             oldest = number;
             lowest_id = first_id;
         }

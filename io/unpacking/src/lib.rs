@@ -13,6 +13,7 @@ mod binxml;
 mod capture;
 mod codec;
 mod diagnostics;
+mod error;
 mod event_log;
 mod files;
 mod journal;
@@ -23,8 +24,9 @@ mod text;
 mod zip;
 
 pub use codec::{CorruptInput, Defect, Seekable};
+pub use error::Error;
 pub use files::ZipFiles;
-pub use open::{Error, Source, Unpacked};
+pub use open::{Source, Unpacked};
 pub use packing::{Packing, SNIFF_BYTES, UnsupportedFormat, sniff};
 
 #[cfg(test)]

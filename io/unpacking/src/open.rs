@@ -9,9 +9,10 @@ mod members;
 use crate::capture::CaptureText;
 use crate::codec::{ByteStream, Decompressor, Seekable};
 use crate::diagnostics::{Diagnostics, TOO_MANY_ZEROS};
-use crate::event_log::{EventLog, MAX_SPOOLED_BYTES};
+use crate::error::Error;
+use crate::event_log::EventLog;
 use crate::journal::JournalExport;
-use crate::packing::{Encoding, Packing, SNIFF_BYTES, UnsupportedFormat, encoding, sniff};
+use crate::packing::{Encoding, Packing, SNIFF_BYTES, encoding, sniff};
 use crate::tar::Tar;
 use crate::text::{CrToLf, Utf16Reader, WithoutZeros, has_cr_line_endings};
 use crate::zip::Zip;
@@ -42,21 +43,6 @@ const DOCUMENTS: &[(&str, &str)] = &[
     ("mimetype", "Office documents are not supported: export to CSV first"),
     ("META-INF/", "a Java archive is not a log"),
 ];
-
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    #[error(transparent)]
-    Io(#[from] io::Error),
-    /// The format is unsupported. The message names it and gives advice.
-    #[error("{0}")]
-    Unsupported(&'static str),
-}
-
-impl From<UnsupportedFormat> for Error {
-    fn from(format: UnsupportedFormat) -> Self {
-        Self::Unsupported(format.message())
-    }
-}
 
 /// The input to unpack.
 pub enum Source {
@@ -305,28 +291,18 @@ fn open_text(
     Ok(if has_cr_endings { Box::new(CrToLf(text)) } else { text })
 }
 
-/// Opens an event log. Its oldest record may be anywhere, so a stream is buffered completely.
 fn open_event_log(
-    mut head: Vec<u8>,
+    head: Vec<u8>,
     source: Source,
     diagnostics: &Diagnostics,
 ) -> Result<ByteStream, Error> {
-    let mut rest = match source {
-        Source::File(file) => return Ok(Box::new(EventLog::new(file, None, diagnostics.clone())?)),
-        Source::Stream(stream) => stream,
+    let log = match source {
+        Source::File(file) => EventLog::from_file(file, diagnostics.clone())?,
+        Source::Stream(rest) => {
+            EventLog::from_stream(Box::new(Cursor::new(head).chain(rest)), diagnostics.clone())?
+        }
     };
-
-    // One more byte reveals a log that exceeds the limit.
-    let limit = MAX_SPOOLED_BYTES + 1 - head.len() as u64;
-    // Bytes read before an error are still used.
-    let pending_error = (&mut rest).take(limit).read_to_end(&mut head).err();
-    if head.len() as u64 > MAX_SPOOLED_BYTES {
-        return Err(Error::Unsupported(
-            "cannot stream an event log over 256 MiB: extract it to a file first",
-        ));
-    }
-
-    Ok(Box::new(EventLog::new(Box::new(Cursor::new(head)), pending_error, diagnostics.clone())?))
+    Ok(Box::new(log))
 }
 
 /// A reader that returns an error once and then EOF.

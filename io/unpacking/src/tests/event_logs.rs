@@ -2,9 +2,9 @@
 
 use super::packers::{gzip, zip};
 use super::{Outcome, ZipMethod, read_to_end, rejection, text, unpack};
-use crate::Source;
+use crate::{Source, Unpacked};
 use flate2::Crc;
-use std::io::Cursor;
+use std::io::{self, Cursor, Read};
 use std::path::{Path, PathBuf};
 
 const CHUNK: usize = 64 << 10;
@@ -152,6 +152,31 @@ fn wrapped_log_yields_records_oldest_first() {
     for packed in [bytes.clone(), gzip(&bytes), zip(&[("a.evtx", &bytes, ZipMethod::Deflated)])] {
         assert_eq!(String::from_utf8(text(packed)).unwrap(), lines);
     }
+}
+
+#[test]
+fn stream_that_has_not_wrapped_is_read_like_a_file() {
+    let chunk = |first, user| ChunkBuilder::new(first).record(user).finish();
+    let bytes = log(&[chunk(1, "alice"), vec![0; CHUNK], vec![7; CHUNK], chunk(2, "bob")], false);
+
+    for cut in [2_000, 4_096, 4_130, 4_700, 4_096 + CHUNK, 4_700 + 3 * CHUNK, bytes.len()] {
+        let expected = file(bytes[..cut].to_vec());
+        let streamed = unpack(bytes[..cut].to_vec()).unwrap();
+        assert_eq!(streamed.text, expected.text, "cut at {cut}");
+        assert_eq!(streamed.problems, expected.problems, "cut at {cut}");
+    }
+}
+
+#[test]
+fn endless_stream_yields_its_first_records_and_then_fails() {
+    let start = log(&[ChunkBuilder::new(1).record("alice").finish()], false);
+    let source = Source::Stream(Box::new(Cursor::new(start).chain(io::repeat(0))));
+
+    let mut lines = String::new();
+    let error = Unpacked::new(source).unwrap().read_to_string(&mut lines).unwrap_err();
+
+    assert_eq!(lines, line("alice"));
+    assert!(error.to_string().contains("extract it to a file"), "{error}");
 }
 
 #[test]
