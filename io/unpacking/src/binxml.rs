@@ -13,9 +13,10 @@
 //! records that differ only in their values.
 
 mod layout;
+mod signature;
 mod values;
 
-pub(crate) use layout::RecordWriter;
+pub(crate) use layout::{LayoutCache, RecordWriter};
 
 use serde_json::{Map, Value as Json};
 use std::cell::Cell;
@@ -110,9 +111,27 @@ impl<'a> ChunkCursor<'a> {
     }
 
     /// Reads a length-prefixed UTF-16 string.
-    fn text(&mut self) -> Option<String> {
+    fn raw_text(&mut self) -> Option<&'a [u8]> {
         let units = self.u16()?;
-        Some(utf16(self.take(units * 2)?))
+        self.take(units * 2)
+    }
+
+    fn text(&mut self) -> Option<String> {
+        self.raw_text().map(utf16)
+    }
+
+    /// Reads a reference to a name, and returns its UTF-16. It is stored inline at its first use.
+    fn name(&mut self) -> Option<&'a [u8]> {
+        let offset = self.u32()?;
+        let mut target = Self { chunk: self.chunk, pos: offset, end: self.chunk.len() };
+        target.take(6)?; // Offset of the next name, and hash.
+        let name = target.raw_text()?;
+        target.take(2)?; // Terminator.
+
+        if offset == self.pos {
+            self.pos = target.pos;
+        }
+        Some(name)
     }
 
     /// Reads a reference to a template, and returns its XML. It is stored inline at its first use.
@@ -249,17 +268,8 @@ impl<'a> RecordDecoder<'a> {
         }
     }
 
-    /// Parses a name reference. The name is stored inline at its first use.
     fn name(&self, cursor: &mut ChunkCursor<'a>) -> Option<String> {
-        let offset = cursor.u32()?;
-        let mut target = ChunkCursor { pos: offset, end: cursor.chunk.len(), ..*cursor };
-        target.take(6)?; // Offset of the next name, and hash.
-        let name = target.text()?;
-        target.take(2)?; // Terminator.
-
-        if offset == cursor.pos {
-            cursor.pos = target.pos;
-        }
+        let name = utf16(cursor.name()?);
         self.budget.charge(name.len())?;
         Some(name)
     }

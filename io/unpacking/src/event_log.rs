@@ -4,7 +4,7 @@
 //! so the oldest record may be anywhere in the file. A stream is therefore buffered completely,
 //! unless it starts with the first record that the log ever had.
 
-use crate::binxml::RecordWriter;
+use crate::binxml::{LayoutCache, RecordWriter};
 use crate::codec::{ByteStream, Seekable};
 use crate::diagnostics::Diagnostics;
 use crate::error::Error;
@@ -67,6 +67,7 @@ pub(crate) struct EventLog {
     chunks: Chunks,
     diagnostics: Diagnostics,
     dirty: bool,
+    layouts: LayoutCache,
     text: Vec<u8>,
     consumed: usize,
     /// The error that truncated the input, returned after the available records.
@@ -109,7 +110,15 @@ impl EventLog {
 
     fn new(header: &[u8], chunks: Chunks, diagnostics: Diagnostics) -> Self {
         let dirty = u32_at(header, FLAGS_AT) & DIRTY != 0;
-        Self { chunks, diagnostics, dirty, text: Vec::new(), consumed: 0, pending_error: None }
+        Self {
+            chunks,
+            diagnostics,
+            dirty,
+            layouts: LayoutCache::default(),
+            text: Vec::new(),
+            consumed: 0,
+            pending_error: None,
+        }
     }
 
     /// Returns the next chunk. The last one may be incomplete or empty.
@@ -146,7 +155,7 @@ impl EventLog {
 
     fn convert_records(&mut self, chunk: &[u8]) {
         let free_space = u32_at(chunk, FREE_SPACE_AT) as usize;
-        let mut writer = RecordWriter::new(chunk);
+        let mut writer = RecordWriter::new(chunk, std::mem::take(&mut self.layouts));
         let mut at = CHUNK_HEADER_BYTES;
         let mut next_id = None;
 
@@ -171,6 +180,8 @@ impl EventLog {
             at += size;
             next_id = id.checked_add(1);
         }
+
+        self.layouts = writer.into_cache();
 
         // The header promised more records than were found.
         if at < free_space {

@@ -9,6 +9,7 @@
 //! shape has no layout if its JSON depends on the values in another way, as when one is a name.
 //! Such records get a tree each.
 
+use super::signature::signature;
 use super::values::{BINARY_XML, write_json};
 use super::{
     Argument, Budget, ChunkCursor, END_OF_STREAM, Element, FRAGMENT_HEADER, Item, MAX_DEPTH,
@@ -18,12 +19,44 @@ use serde_json::Value as Json;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+/// The size up to which a cache passes to the next chunk. Within a chunk, the budget bounds it.
+const MAX_CACHED_BYTES: usize = 512 << 10;
+
+/// The approximate size of an entry in a cache, without its buffers.
+const ENTRY_BYTES: usize = 128;
+
+/// The layouts of one log.
+#[derive(Default)]
+pub(crate) struct LayoutCache {
+    /// The number that stands for a template in a shape, by its [`signature`].
+    templates: BTreeMap<Vec<u8>, usize>,
+    /// The layout of each shape so far, if it has one.
+    layouts: BTreeMap<Vec<u8>, Option<Layout>>,
+    bytes: usize,
+}
+
+impl LayoutCache {
+    fn template_number(&mut self, signature: Vec<u8>) -> usize {
+        let next = self.templates.len();
+        *self.templates.entry(signature).or_insert_with_key(|signature| {
+            self.bytes += ENTRY_BYTES + signature.capacity();
+            next
+        })
+    }
+
+    fn insert(&mut self, shape: &[u8], layout: Option<Layout>) -> &Option<Layout> {
+        self.bytes += ENTRY_BYTES + shape.len() + layout.as_ref().map_or(0, Layout::bytes);
+        self.layouts.entry(shape.to_vec()).or_insert(layout)
+    }
+}
+
 /// A writer for the records of one chunk.
 pub(crate) struct RecordWriter<'a> {
     chunk: &'a [u8],
     budget: Budget,
-    /// The layout of each shape so far, if it has one. The budget bounds their total size.
-    layouts: BTreeMap<Vec<u8>, Option<Layout>>,
+    cache: LayoutCache,
+    /// The number of the template at each offset so far, if it has a signature.
+    templates: BTreeMap<usize, Option<usize>>,
     /// The encoded shape of the current record.
     shape: Vec<u8>,
     /// The arguments of all template instances in the current record, by ascending ID.
@@ -39,14 +72,20 @@ enum ArgumentShape {
 }
 
 impl<'a> RecordWriter<'a> {
-    pub const fn new(chunk: &'a [u8]) -> Self {
+    pub const fn new(chunk: &'a [u8], cache: LayoutCache) -> Self {
         Self {
             chunk,
             budget: Budget::new(),
-            layouts: BTreeMap::new(),
+            cache,
+            templates: BTreeMap::new(),
             shape: Vec::new(),
             arguments: Vec::new(),
         }
+    }
+
+    /// Returns the cache for the log's next chunk.
+    pub fn into_cache(self) -> LayoutCache {
+        if self.cache.bytes <= MAX_CACHED_BYTES { self.cache } else { LayoutCache::default() }
     }
 
     /// Appends the record in the range `record` to `out` as a line of JSON, unless it is corrupt.
@@ -74,14 +113,21 @@ impl<'a> RecordWriter<'a> {
         self.arguments.clear();
         self.read_shape(record, 0)?;
 
-        let layout = match self.layouts.get(&self.shape) {
+        let layout = match self.cache.layouts.get(&self.shape) {
             Some(layout) => layout,
             None => {
                 let layout = Layout::new(record, &self.arguments, &self.budget);
-                &*self.layouts.entry(self.shape.clone()).or_insert(layout)
+                self.cache.insert(&self.shape, layout)
             }
         };
         layout.as_ref()?.fill(&self.arguments, &self.budget, out)
+    }
+
+    fn template_number(&mut self, template: ChunkCursor<'a>) -> Option<usize> {
+        *self
+            .templates
+            .entry(template.pos)
+            .or_insert_with(|| Some(self.cache.template_number(signature(template, &self.budget)?)))
     }
 
     /// Appends the shape and the arguments of `xml`. Fails unless it is one template instance.
@@ -95,7 +141,7 @@ impl<'a> RecordWriter<'a> {
             return None;
         }
 
-        let template = xml.template()?;
+        let template = self.template_number(xml.template()?)?;
         let first = self.arguments.len();
         xml.read_arguments(&mut self.arguments)?;
         if xml.u8().is_some_and(|token| token != END_OF_STREAM) {
@@ -103,7 +149,7 @@ impl<'a> RecordWriter<'a> {
         }
 
         let indices = first..self.arguments.len();
-        self.shape.extend_from_slice(&template.pos.to_le_bytes());
+        self.shape.extend_from_slice(&template.to_le_bytes());
         self.shape.extend_from_slice(&indices.len().to_le_bytes());
         for index in indices {
             let argument = &self.arguments[index];
@@ -151,6 +197,10 @@ impl Layout {
         let mut layout = Self::default();
         layout.append(event, arguments)?;
         Some(layout)
+    }
+
+    fn bytes(&self) -> usize {
+        self.text.capacity() + self.slots.capacity() * size_of::<Slot>()
     }
 
     fn append(&mut self, json: Json, arguments: &[Argument<'_>]) -> Option<()> {

@@ -117,7 +117,7 @@ proptest! {
             ranges.push(chunk.push(&instance(outer, &values)));
         }
 
-        let mut writer = RecordWriter::new(&chunk.0);
+        let mut writer = RecordWriter::new(&chunk.0, LayoutCache::default());
         for range in ranges {
             let record = ChunkCursor { chunk: &chunk.0, pos: range.start, end: range.end };
             let mut expected = Vec::new();
@@ -136,13 +136,13 @@ fn records_of_one_shape_share_a_layout() {
     let text = chunk.push(&instance(template, &[b"\x01a\0"]));
     let number = chunk.push(&instance(template, &[b"\x04\x07"]));
 
-    let mut writer = RecordWriter::new(&chunk.0);
+    let mut writer = RecordWriter::new(&chunk.0, LayoutCache::default());
     let mut out = Vec::new();
     writer.write(text, &mut out).unwrap();
     writer.write(number, &mut out).unwrap();
 
     assert_eq!(out, b"{\"Task\":\"a\"}\n{\"Task\":7}\n");
-    assert_eq!(writer.layouts.values().flatten().count(), 1);
+    assert_eq!(writer.cache.layouts.values().flatten().count(), 1);
 }
 
 #[test]
@@ -153,6 +153,33 @@ fn repeated_slot_counts_against_expansion_limit() {
     let record = chunk.push(&instance(template, &[&long_text]));
 
     let mut out = Vec::new();
-    assert!(RecordWriter::new(&chunk.0).write(record, &mut out).is_none());
+    assert!(RecordWriter::new(&chunk.0, LayoutCache::default()).write(record, &mut out).is_none());
     assert!(out.is_empty());
+}
+
+#[test]
+fn chunks_share_a_layout_only_if_their_names_are_equal() {
+    let mut cache = LayoutCache::default();
+    let mut out = Vec::new();
+    for (padding, initial) in [(0, b'T'), (9, b'T'), (0, b'M')] {
+        let mut chunk = Chunk::new();
+        chunk.0[2 * NAME_BYTES as usize + 8] = initial;
+        chunk.push(&vec![0; padding]);
+        let template = chunk.template(&element(2, &[], &[SUBSTITUTION, 0, 0, 0]));
+        let record = chunk.push(&instance(template, &[b"\x04\x07"]));
+
+        let mut writer = RecordWriter::new(&chunk.0, cache);
+        writer.write(record, &mut out).unwrap();
+        cache = writer.into_cache();
+    }
+
+    assert_eq!(out, b"{\"Task\":7}\n{\"Task\":7}\n{\"Mask\":7}\n");
+    assert_eq!(cache.layouts.len(), 2);
+}
+
+#[test]
+fn large_cache_ends_with_its_chunk() {
+    let mut cache = LayoutCache::default();
+    cache.template_number(vec![0; MAX_CACHED_BYTES]);
+    assert!(RecordWriter::new(&[], cache).into_cache().templates.is_empty());
 }
