@@ -23,12 +23,32 @@ const MIN_REMEMBERED: usize = 1 << 16;
 /// Further products share the last pool.
 const MAX_POOLS: usize = 16;
 
+type Fingerprints = HashSet<u64, BuildHasherDefault<FingerprintHasher>>;
+
+/// A hasher that passes on a fingerprint, which is a hash already.
+#[derive(Default)]
+struct FingerprintHasher(u64);
+
+impl Hasher for FingerprintHasher {
+    fn finish(&self) -> u64 {
+        self.0
+    }
+
+    fn write(&mut self, bytes: &[u8]) {
+        self.0 = hash_bytes(bytes);
+    }
+
+    fn write_u64(&mut self, fingerprint: u64) {
+        self.0 = fingerprint;
+    }
+}
+
 /// The fingerprints of a product's recent records, in two generations.
 #[derive(Debug, Default)]
 struct Pool {
     product: u64,
-    current: HashSet<u64, BuildHasherDefault<DefaultHasher>>,
-    previous: HashSet<u64, BuildHasherDefault<DefaultHasher>>,
+    current: Fingerprints,
+    previous: Fingerprints,
 }
 
 /// The recent records that have an ID.

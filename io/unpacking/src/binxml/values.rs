@@ -100,7 +100,7 @@ impl RawValue<'_> {
             }
             _ if self.is_array() => self.write_array(out),
             (_, 0) => write_json(Json::Null, out),
-            _ => write_quoted(out, |out| write_hex(bytes.iter(), out)),
+            _ => write_quoted(out, |out| write_hex(bytes, out)),
         }
     }
 
@@ -196,11 +196,14 @@ fn write_utf16(bytes: &[u8], out: &mut Vec<u8>) {
     }
 }
 
-fn write_hex<'a>(bytes: impl Iterator<Item = &'a u8>, out: &mut Vec<u8>) {
+fn write_hex(bytes: &[u8], out: &mut Vec<u8>) {
     for byte in bytes {
-        let digits = [byte >> 4, byte & 0xf].map(|digit| UPPER_DIGITS[usize::from(digit)]);
-        out.extend_from_slice(&digits);
+        out.extend_from_slice(&hex_digits(*byte));
     }
+}
+
+fn hex_digits(byte: u8) -> [u8; 2] {
+    [UPPER_DIGITS[usize::from(byte >> 4)], UPPER_DIGITS[usize::from(byte & 0xf)]]
 }
 
 /// Writes a number as in `0x3e7`.
@@ -212,13 +215,14 @@ fn write_hex_integer(number: u64, out: &mut Vec<u8>) {
 
 /// Writes a GUID, whose first three groups are little-endian.
 fn write_guid(bytes: &[u8], out: &mut Vec<u8>) {
-    for group in [&bytes[..4], &bytes[4..6], &bytes[6..8]] {
-        write_hex(group.iter().rev(), out);
-        out.push(b'-');
+    /// The offset in the text of each byte's digits.
+    const OFFSETS: [usize; 16] = [6, 4, 2, 0, 11, 9, 16, 14, 19, 21, 24, 26, 28, 30, 32, 34];
+
+    let mut text = [b'-'; 36];
+    for (byte, at) in bytes.iter().zip(OFFSETS) {
+        text[at..at + 2].copy_from_slice(&hex_digits(*byte));
     }
-    write_hex(bytes[8..10].iter(), out);
-    out.push(b'-');
-    write_hex(bytes[10..].iter(), out);
+    out.extend_from_slice(&text);
 }
 
 /// Writes a time after the year 0, with microseconds.

@@ -36,7 +36,7 @@ fn read_event(event: Member<'_, '_>, flat: &mut Fields) -> Option<()> {
             Some(())
         }),
         // The event's only attribute is its XML namespace.
-        "#attributes" => part.walk(|attribute| attribute.value().map(drop)),
+        "#attributes" => part.walk(|attribute| attribute.skip()),
         name => {
             flatten_part(name.into(), part.value()?, flat);
             Some(())

@@ -239,8 +239,10 @@ impl Record {
     /// Returns Sigma's service name for the channel, falling back to the provider.
     fn service(&self) -> Text {
         match self.get_str(Channel) {
-            // These two have nearly all events.
+            // These have nearly all events.
             Some("Security") => Text::const_new("security"),
+            Some("System") => Text::const_new("system"),
+            Some("Application") => Text::const_new("application"),
             Some("Microsoft-Windows-Sysmon/Operational") => Text::const_new("sysmon"),
             _ => service_name(&self.text(&[Channel, ProviderName]).unwrap_or_default()),
         }

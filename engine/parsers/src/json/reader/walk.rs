@@ -44,6 +44,14 @@ impl<'a> Member<'_, 'a> {
         self.reader.value(self.depth, self.prefix_len)
     }
 
+    /// Validates the value, without copying a plain string.
+    pub(crate) fn skip(self) -> Option<()> {
+        if self.reader.string().is_none() {
+            self.value()?;
+        }
+        Some(())
+    }
+
     /// Passes each member of this object to `visit`. Fails at a name with escapes.
     #[inline(always)]
     pub(crate) fn walk(self, mut visit: impl FnMut(Member<'_, 'a>) -> Option<()>) -> Option<()> {
