@@ -87,6 +87,10 @@ impl EventDraft {
 
     /// Adds those of `fields` whose name is not taken.
     pub(crate) fn add_missing_extras(&mut self, mut fields: Fields) {
+        if self.extra.is_empty() {
+            return self.add_extras(fields);
+        }
+
         // `NameSet` is a Bloom filter, so a hit must be confirmed by comparing the names.
         let mut taken = NameSet::default();
         for (name, _) in &self.extra {

@@ -217,8 +217,23 @@ pub(crate) fn standard(text: &str, offset_seconds: i32) -> Option<Timestamp> {
 
 /// Parses any unambiguous time: ISO 8601, epoch or a localized date.
 pub(crate) fn any(text: &str, offset_seconds: i32) -> Option<Timestamp> {
-    standard(text, offset_seconds)
+    common_log(text, offset_seconds)
+        .or_else(|| standard(text, offset_seconds))
         .or_else(|| dates::read(text, offset_seconds, None)?.unambiguous())
+}
+
+/// Parses a web server's `14/Dec/2026:09:00:00 +0100`, faster than [`dates::read`] does.
+fn common_log(text: &str, offset_seconds: i32) -> Option<Timestamp> {
+    let (date, rest) = text.as_bytes().split_first_chunk::<12>()?;
+    let [_, _, b'/', month @ .., b'/', _, _, _, _, b':'] = date else { return None };
+
+    let date = Date {
+        year: i16::from(two_digits(&date[7..9])?) * 100 + i16::from(two_digits(&date[9..11])?),
+        month: months::ENGLISH.iter().position(|name| name.as_bytes() == month)? as i8 + 1,
+        day: two_digits(&date[..2])?,
+    };
+    let (time, rest) = TimeOfDay::split(rest)?;
+    civil(date, time, zone(rest, offset_seconds)?)
 }
 
 /// Parses a leading `Mmm dd hh:mm:ss` in `year`, and returns the time and the remaining text.
@@ -300,5 +315,19 @@ mod tests {
         assert_eq!(yearless("Foo 29 00:00:00 h x", 2023, 0), None);
         let (time, _) = yearless("Jun 14 2005 15:16:01 combo x", 1970, 0).unwrap();
         assert_eq!(time, iso("2005-06-14T15:16:01Z", 0));
+    }
+
+    #[test]
+    fn time_of_a_web_server_equals_that_of_the_general_parser() {
+        let valid = "28/Feb/2026:09:00:50 +0130";
+        assert_eq!(common_log(valid, 0), iso("2026-02-28T07:30:50Z", 0));
+
+        for at in 0..valid.len() {
+            for other in ["", "0", "6", "9", " ", "/", ":", "-", ".5", "a", "é"] {
+                let text = [&valid[..at], other, &valid[at + 1..]].concat();
+                let general = dates::read(&text, 60, None).and_then(|date| date.unambiguous());
+                assert_eq!(any(&text, 60), general, "{text}");
+            }
+        }
     }
 }

@@ -28,6 +28,9 @@ const SPARE_WORK: usize = 256;
 /// The most alternatives that a search remembers, which bounds their memory to 24 KiB.
 const MAX_ALTERNATIVES: usize = 1024;
 
+/// The alternatives for which a search reserves room.
+const TYPICAL_ALTERNATIVES: usize = 16;
+
 /// An index into [`Matcher::moves`], or one of the two following values.
 type MoveId = u16;
 
@@ -69,6 +72,8 @@ struct State {
     /// The first byte of a character makes its move, and the others are skipped.
     by_byte: [MoveId; 256],
     at_end: MoveId,
+    /// The bytes that are not skipped, if they are few enough for a SIMD search. They may repeat.
+    stops: Option<[u8; 3]>,
 }
 
 /// One way to go on from a state.
@@ -96,23 +101,28 @@ struct Mark {
 }
 
 impl State {
+    fn new(by_byte: [MoveId; 256], at_end: MoveId) -> Self {
+        let stops = (0..=u8::MAX).filter(|byte| by_byte[usize::from(*byte)] != SKIP);
+        let stops = match stops.take(4).collect::<Vec<_>>()[..] {
+            [only] => Some([only; 3]),
+            [first, second] => Some([first, second, second]),
+            [first, second, third] => Some([first, second, third]),
+            _ => None,
+        };
+        Self { by_byte, at_end, stops }
+    }
+
     fn preferred_move(&self, byte: Option<&u8>) -> MoveId {
         byte.map_or(self.at_end, |byte| self.by_byte[usize::from(*byte)])
     }
 
     /// Returns the number of leading bytes that have no effect in this state.
     fn skipped_length(&self, bytes: &[u8]) -> usize {
-        const BLOCK_BYTES: usize = 8;
-        let move_of = |byte: &u8| self.by_byte[usize::from(*byte)];
-
-        // `SKIP` has no bit set, so a whole block takes one branch.
-        let (blocks, _) = bytes.as_chunks::<BLOCK_BYTES>();
-        let skipped_blocks = blocks
-            .iter()
-            .take_while(|block| block.iter().fold(SKIP, |all, byte| all | move_of(byte)) == SKIP);
-        let length = skipped_blocks.count() * BLOCK_BYTES;
-
-        length + bytes[length..].iter().take_while(|byte| move_of(byte) == SKIP).count()
+        let stop = match self.stops {
+            Some([first, second, third]) => memchr::memchr3(first, second, third, bytes),
+            None => bytes.iter().position(|byte| self.by_byte[usize::from(*byte)] != SKIP),
+        };
+        stop.unwrap_or(bytes.len())
     }
 }
 
@@ -134,7 +144,7 @@ impl Matcher {
         }
 
         let bytes = text.as_bytes();
-        let mut alternatives: Vec<Alternative> = Vec::new();
+        let mut alternatives: Vec<Alternative> = Vec::with_capacity(TYPICAL_ALTERNATIVES);
         let mut marks = Vec::with_capacity(2 * self.group_names.len());
         let mut repeated_bytes = 0;
         let mut state = &self.states[0];
@@ -177,16 +187,17 @@ impl Matcher {
 
     /// Cuts the groups out of `text`. A group that repeats has the text of its last repetition.
     fn groups<'t>(&self, text: &'t str, marks: &[Mark]) -> Groups<'t> {
-        let mut offsets = vec![None; 2 * self.group_names.len()];
+        // A boundary that was not passed stays out of range, so its group is absent.
+        let mut offsets = [usize::MAX; Boundaries::BITS as usize];
         for mark in marks {
             let mut remaining = mark.boundaries;
             while remaining != 0 {
-                offsets[remaining.trailing_zeros() as usize] = Some(mark.offset);
+                offsets[remaining.trailing_zeros() as usize] = mark.offset;
                 remaining &= remaining - 1;
             }
         }
 
         let (spans, _) = offsets.as_chunks::<2>();
-        spans.iter().map(|&[start, end]| text.get(start?..end?)).collect()
+        spans[..self.group_names.len()].iter().map(|&[start, end]| text.get(start..end)).collect()
     }
 }

@@ -312,6 +312,9 @@ impl Parser {
 
     /// Tests `match`, and names a field that fails it.
     pub(crate) fn check_fields(&self, fields: &Fields) -> Result<(), Mismatch<'_>> {
+        if self.definition.conditions.is_empty() {
+            return Ok(());
+        }
         let failed = self.definition.conditions.failed_field(&self.match_paths.resolve(fields));
         match failed {
             Some(field) => Err(Mismatch::Conditions(field)),

@@ -143,11 +143,20 @@ impl Expression {
     }
 
     /// Returns the first value of the source that passes all conversions.
+    #[inline]
     fn evaluate<'f>(
         &'f self,
         record: &PathValues<'f>,
         defaults: TimeDefaults,
     ) -> Option<Cow<'f, Value>> {
+        // Most expressions only name a field that has one value or none.
+        if let Source::Fields(paths) = &self.source
+            && let [path] = paths.as_slice()
+            && let Some(value) = borrow_scalar(path.values(record).next()?)
+            && self.plain_fields().is_some()
+        {
+            return Some(value);
+        }
         self.find(record, |value| self.convert(value, defaults))
     }
 

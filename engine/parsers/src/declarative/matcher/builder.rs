@@ -123,7 +123,7 @@ impl Builder<'_> {
                 *id = SKIP;
             }
         }
-        Some(State { by_byte, at_end: self.add_moves(&final_paths, None)? })
+        Some(State::new(by_byte, self.add_moves(&final_paths, None)?))
     }
 
     /// Returns the paths from `start`, the preferred one first.

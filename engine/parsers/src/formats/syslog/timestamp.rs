@@ -28,7 +28,7 @@ pub(super) fn split<'a>(text: &'a str, options: &DecoderOptions) -> Option<Split
         return Some(split);
     }
 
-    let (word, rest) = text.split_once(' ')?;
+    let (word, rest) = split_word(text)?;
     if word.len() > "2026-12-14".len()
         && let Some(time) = time::iso(word, offset)
     {
@@ -153,7 +153,13 @@ fn parse_zone(word: &str, configured: i32) -> Option<i32> {
 }
 
 fn next_word(text: &str) -> Option<(&str, &str)> {
-    text.trim_start_matches(' ').split_once(' ')
+    split_word(text.trim_start_matches(' '))
+}
+
+/// Splits at the first space. For short words, this is faster than `split_once`.
+fn split_word(text: &str) -> Option<(&str, &str)> {
+    let end = text.bytes().position(|byte| byte == b' ')?;
+    Some((&text[..end], &text[end + 1..]))
 }
 
 /// Returns whether `word` follows the time in an application's log, where syslog has the host.
