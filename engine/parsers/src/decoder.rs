@@ -428,10 +428,12 @@ impl Decoder {
         self.repeats_at_checkpoint = at.repeats;
         self.close_settings();
 
+        // Without spare room, every other batch would outgrow its buffer and be copied.
+        let expected_bytes = self.batch.bytes.len() + self.batch.bytes.len() / 8;
         let next = EventBatch {
             source: self.source,
             events: Vec::with_capacity(self.batch.events.len()),
-            bytes: Vec::with_capacity(self.batch.bytes.len()),
+            bytes: Vec::with_capacity(expected_bytes),
             ..EventBatch::default()
         };
         let mut batch = std::mem::replace(&mut self.batch, next);

@@ -58,7 +58,7 @@ impl<R: Read> Read for WithoutZeros<R> {
             let n = self.inner.read(buf)?;
             let bytes = &mut buf[..n];
             let Some(last) = bytes.last() else { return Ok(0) };
-            if !bytes.contains(&0) {
+            if memchr::memchr(0, bytes).is_none() {
                 self.mid_line = *last != b'\n';
                 self.zeros = 0;
                 return Ok(n);
