@@ -158,6 +158,8 @@ pub(super) struct Router {
     /// Windows services, by lowercase channel or name, with their index in `services`. Sorted
     /// by length.
     channels: Vec<(String, usize)>,
+    /// The rows of [`EVENT_ID_CATEGORIES`] for each index of `services`. Most services have none.
+    kind_rows: Vec<Vec<usize>>,
     /// Indexed by product, service and class.
     routes: Vec<OnceLock<Box<[u16]>>>,
     /// Indexed by row of [`EVENT_ID_CATEGORIES`].
@@ -219,12 +221,20 @@ impl Router {
         });
         channels.dedup();
 
+        let mut kind_rows = vec![Vec::new(); services.len() + 1];
+        for (row, (service, _, _)) in EVENT_ID_CATEGORIES.iter().enumerate() {
+            let index = services.index_of(service);
+            if index < services.len() {
+                kind_rows[index].push(row);
+            }
+        }
+
         let empty_routes = |count| std::iter::repeat_with(OnceLock::new).take(count).collect();
         let routes_per_product = (services.len() + 1) * EventClass::ALL.len();
         let routes = empty_routes((products.len() + 1) * routes_per_product);
         let linux_routes = empty_routes(LINUX_FIELD_CATEGORIES.len() * routes_per_product);
         let kinds = empty_routes(EVENT_ID_CATEGORIES.len());
-        Self { sources, products, services, channels, routes, kinds, linux_routes }
+        Self { sources, products, services, channels, kind_rows, routes, kinds, linux_routes }
     }
 
     /// Returns the log sources that no event can match, with their indices.
@@ -268,17 +278,26 @@ impl Router {
         known.map_or_else(|| self.services.index_of(name), |(_, index)| *index)
     }
 
+    /// Returns the row of [`EVENT_ID_CATEGORIES`] for an event of the service with this index.
+    fn kind_row(&self, event: &Event, service: usize) -> Option<usize> {
+        let rows = &self.kind_rows[service];
+        if rows.is_empty() {
+            return None;
+        }
+
+        let id = event_id(event)?;
+        rows.iter().copied().find(|row| {
+            let (_, ids, _) = EVENT_ID_CATEGORIES[*row];
+            ids.contains(&id)
+        })
+    }
+
     /// Routes an event that has a channel and an event ID.
     fn channel_route(&self, event: &Event) -> &[u16] {
         let service = self.channel_service(event);
         let service_name = self.services.name(service);
         let product = product_of(service_name);
-        let row = event_id(event).and_then(|id| {
-            EVENT_ID_CATEGORIES
-                .iter()
-                .position(|(service, ids, _)| ids.contains(&id) && *service == service_name)
-        });
-        let Some(row) = row else {
+        let Some(row) = self.kind_row(event, service) else {
             return self.product_route(self.products.index_of(product), service, event.class());
         };
 
