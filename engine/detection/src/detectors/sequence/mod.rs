@@ -31,6 +31,7 @@ use crate::detector::{
 use crate::observed::ObservedRow;
 use crate::phrases::{describe_events, describe_history};
 use crate::schema::Schema;
+use crate::simd::vectorized;
 use crate::tokens;
 use domain::entropy::Rng;
 use domain::{DetectorKind, codec};
@@ -156,7 +157,10 @@ impl Sequence {
         let weights = train::train(&vocabulary, segments.clone(), options.seed);
         // The mean is measured with the model itself, so it starts as a placeholder.
         let mut model = Self::from_parts(vocabulary, weights, 0.0);
-        model.mean = model.mean_surprisal(&segments);
+        model.mean = vectorized(
+            #[inline(always)]
+            || model.mean_surprisal(&segments),
+        );
         Ok(model)
     }
 
@@ -165,6 +169,7 @@ impl Sequence {
         Self { vocabulary, weights, cell, mean }
     }
 
+    #[inline(always)]
     fn mean_surprisal(&self, segments: &[Segment]) -> f32 {
         let mut sum = 0.0f64;
         let mut rows = 0u32;
