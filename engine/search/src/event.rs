@@ -37,11 +37,11 @@ const WINDOWS_SYSTEM_ELEMENTS: [&str; 13] = [
 ];
 
 /// Each nested field repeats the names of its parents, so their number and length need a limit.
-const MAX_FIELDS: usize = 1_000;
-const MAX_NAME_BYTES: usize = 256;
+pub(crate) const MAX_FIELDS: usize = 1_000;
+pub(crate) const MAX_NAME_BYTES: usize = 256;
 
 /// The typed fields that only restate another.
-const REDUNDANT_FIELDS: [TypedField; 6] = [
+pub(crate) const REDUNDANT_FIELDS: [TypedField; 6] = [
     TypedField::ClassUid,
     TypedField::Time,
     TypedField::UriStem,

@@ -1,21 +1,19 @@
 //! Notices the fields of a query that no event has, and suggests similar ones.
+//!
+//! The suggestion is the closest name in any event that was examined for the field, so it does not
+//! depend on the order of a scan.
 
-use crate::event::all_fields;
+mod names;
+
 use crate::query::is_plain_field;
 use crate::row::KEYS;
 use crate::value::SUMMARY;
 use detection::rules::{EventView, Field};
-use domain::Event;
-use domain::entity::hash_bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The kinds of events whose field names are sampled, and the names that are kept.
-const MAX_SHAPES: usize = 1_024;
-const MAX_NAMES: usize = 4_096;
-
-/// Events of one shape still differ in their optional and nested fields.
-const SAMPLES_PER_SHAPE: usize = 16;
+/// The kinds of events whose names are compared with one absent field.
+const MAX_STRUCTURES: usize = 4_096;
 
 const MAX_HINTS: usize = 5;
 
@@ -30,10 +28,19 @@ const LEAF_WEIGHT: f64 = 0.95;
 pub struct FieldCensus {
     /// Whether any event has had the field, for each field that was looked for.
     is_present: BTreeMap<String, bool>,
-    /// The names to suggest.
+    /// The names in `suggestions`, which is all that other nodes receive of those.
     names: BTreeSet<String>,
     #[serde(skip)]
-    samples_by_shape: BTreeMap<u64, usize>,
+    suggestions: BTreeMap<String, Suggestion>,
+}
+
+/// The search for a name to suggest in place of one field.
+#[derive(Clone, Debug, Default)]
+struct Suggestion {
+    name: Option<String>,
+    similarity: f64,
+    /// The [`names::structure`] of the events whose names have been offered.
+    structures: BTreeSet<u64>,
 }
 
 impl FieldCensus {
@@ -52,7 +59,7 @@ impl FieldCensus {
         view: &EventView<'_>,
         fields: impl IntoIterator<Item = &'a String>,
     ) {
-        let mut is_any_absent = false;
+        let mut structure = None;
         for field in fields {
             if self.has_seen(field) {
                 continue;
@@ -63,39 +70,50 @@ impl FieldCensus {
                 || KEYS.iter().any(|key| key.field == field)
                 || view.value(Field::parse(field), field).is_some();
             self.is_present.insert(field.clone(), is_present);
-            is_any_absent |= !is_present;
-        }
+            if is_present {
+                continue;
+            }
 
-        // Names to suggest are needed only while a field is still missing.
-        if is_any_absent && self.samples_by_shape.len() < MAX_SHAPES {
-            let samples = self.samples_by_shape.entry(shape(view.event())).or_default();
-            if *samples < SAMPLES_PER_SHAPE {
-                *samples += 1;
-                self.add_names(all_fields(view.event()).into_keys());
+            let structure = *structure.get_or_insert_with(|| names::structure(view));
+            let known = &mut self.suggestions.entry(field.clone()).or_default().structures;
+            if known.len() < MAX_STRUCTURES && known.insert(structure) {
+                self.offer(field, &names::candidates(view, field));
             }
         }
     }
 
-    fn add_names(&mut self, names: impl IntoIterator<Item = String>) {
-        for name in names {
-            if self.names.len() < MAX_NAMES && is_plain_field(&name) {
-                self.names.insert(name);
+    /// Keeps the name that is closest to `field`.
+    fn offer<'a>(&mut self, field: &str, names: impl IntoIterator<Item = &'a String>) {
+        let best = self.suggestions.entry(field.to_owned()).or_default();
+        for name in names.into_iter().filter(|name| *name != field && is_plain_field(name)) {
+            let score = similarity(field, name);
+            if score >= MIN_SIMILARITY
+                && (score, Some(name)) > (best.similarity, best.name.as_ref())
+            {
+                best.similarity = score;
+                best.name = Some(name.clone());
             }
         }
+        self.names = self.suggestions.values().filter_map(|best| best.name.clone()).collect();
     }
 
     pub(crate) fn merge(&mut self, other: Self) {
         for (field, is_present) in other.is_present {
+            match other.suggestions.get(&field) {
+                _ if is_present => _ = self.suggestions.remove(&field),
+                Some(suggestion) => self.offer(&field, &suggestion.name),
+                // The census comes from another node.
+                None => self.offer(&field, &other.names),
+            }
             *self.is_present.entry(field).or_default() |= is_present;
         }
-        self.add_names(other.names);
     }
 
     /// Returns a sentence for each absent field that is not `ignored`.
     pub(crate) fn hints(&self, ignored: &[String]) -> Vec<String> {
         let hint = |field: &String| {
             let absence = format!("No examined record has the field `{field}`.");
-            match self.closest_name(field) {
+            match self.suggestions.get(field).and_then(|best| best.name.as_ref()) {
                 Some(name) => format!("{absence} Did you mean `{name}`?"),
                 None => absence,
             }
@@ -103,28 +121,13 @@ impl FieldCensus {
         let is_reported = |field: &&String| !self.has_seen(field) && !ignored.contains(field);
         self.is_present.keys().filter(is_reported).take(MAX_HINTS).map(hint).collect()
     }
-
-    fn closest_name(&self, field: &str) -> Option<&String> {
-        let wanted = field.to_lowercase();
-        let similarity = |name: &str| {
-            let name = name.to_lowercase();
-            // Users often omit the parents of a nested field.
-            let leaf = name.rsplit('.').next().unwrap_or_default();
-            let leaf_similarity = LEAF_WEIGHT * strsim::jaro_winkler(&wanted, leaf);
-            strsim::jaro_winkler(&wanted, &name).max(leaf_similarity)
-        };
-
-        let others = self.names.iter().filter(|name| *name != field);
-        let scored = others.map(|name| (similarity(name), name));
-        let (score, name) = scored.max_by(|(left, _), (right, _)| left.total_cmp(right))?;
-        (score >= MIN_SIMILARITY).then_some(name)
-    }
 }
 
-/// Returns a hash that is equal for events that probably have the same fields.
-fn shape(event: &Event) -> u64 {
-    let operation = event.api_call().map_or("", |call| call.operation);
-    let names = event.extra.iter().map(|(name, _)| name.as_str());
-    let parts = names.chain([event.origin.service.as_str(), operation]);
-    parts.map(|part| hash_bytes(part.as_bytes())).fold(0, u64::wrapping_add)
+fn similarity(field: &str, name: &str) -> f64 {
+    let wanted = field.to_lowercase();
+    let name = name.to_lowercase();
+    // Users often omit the parents of a nested field.
+    let leaf = name.rsplit('.').next().unwrap_or_default();
+    let leaf_similarity = LEAF_WEIGHT * strsim::jaro_winkler(&wanted, leaf);
+    strsim::jaro_winkler(&wanted, &name).max(leaf_similarity)
 }

@@ -26,7 +26,7 @@ const MAP: u8 = b'{';
 const END: u8 = b'}';
 
 /// The nesting at which a map counts as one value. Cloud logs rarely go beyond five levels.
-const MAX_DEPTH: usize = 8;
+pub(crate) const MAX_DEPTH: usize = 8;
 
 /// The length at which a column's name is cut, so that a log cannot inflate a file's footer.
 const MAX_COLUMN_CHARS: usize = 96;
@@ -200,7 +200,7 @@ impl Shape {
 
     /// Returns the place of the value that a rule reads under `name`.
     pub fn locate(&self, name: &str) -> Location<'_> {
-        if name == SUMMARY || CONTEXT_PATHS.iter().any(|path| path_after(name, path).is_some()) {
+        if name == SUMMARY || is_context_field(name) {
             return Location::Unknown;
         }
 
@@ -262,6 +262,10 @@ impl Shape {
             Some(_) => Lookup::Unknown,
         }
     }
+}
+
+pub(crate) fn is_context_field(name: &str) -> bool {
+    CONTEXT_PATHS.iter().any(|path| path_after(name, path).is_some())
 }
 
 fn take_name<'a>(bytes: &mut &'a [u8]) -> Option<&'a str> {

@@ -6,17 +6,13 @@ use super::{Result, Scanner};
 use crate::segment::read::Group;
 use domain::entity::hash_bytes;
 use search::KEYS;
-use std::collections::BTreeMap;
-
-/// The records of one shape that are parsed for their names. They differ only in empty values and
-/// in the members of lists.
-const SAMPLES_PER_SHAPE: usize = 16;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The shapes that are sampled for one absent field.
-const MAX_SAMPLED_SHAPES: usize = 1_024;
+const MAX_SAMPLED_SHAPES: usize = 4_096;
 
-/// The number of parsed records, by the absent field and then by the hash of their shape.
-pub(super) type Samples = BTreeMap<String, BTreeMap<u64, usize>>;
+/// The hashes of the shapes of which one record was parsed for its names, by the absent field.
+pub(super) type Samples = BTreeMap<String, BTreeSet<u64>>;
 
 /// Returns whether a row counts as examined. It may have to read the raw record.
 type IsExamined<'a> = &'a dyn Fn(usize) -> Result<bool>;
@@ -54,14 +50,12 @@ impl Scanner<'_> {
         for run in rows.chunk_by(|a, b| shapes.rows[*a] == shapes.rows[*b]) {
             let shape = hash_bytes(shapes.get(run[0]));
             for &row in run {
-                if samples.len() >= MAX_SAMPLED_SHAPES
-                    || samples.get(&shape) >= Some(&SAMPLES_PER_SHAPE)
-                {
+                if samples.len() >= MAX_SAMPLED_SHAPES || samples.contains(&shape) {
                     break;
                 }
                 if is_examined(row)? {
                     self.observe_event(group, row, field)?;
-                    *samples.entry(shape).or_default() += 1;
+                    samples.insert(shape);
                 }
             }
         }

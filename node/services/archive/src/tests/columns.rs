@@ -143,6 +143,7 @@ impl Queries<'_> {
             0 => name.to_lowercase(),
             1 => name.split('.').next().unwrap().to_owned(),
             2 => (*self.pick(&Vec::from_iter(SPECIAL_FIELDS.split(' ')))).to_owned(),
+            3 => format!("{name}x"),
             _ => name.clone(),
         }
     }
@@ -187,13 +188,9 @@ impl Queries<'_> {
     }
 }
 
-/// Omits the cursor's text, which includes a site, and the names that hints suggest, which come
-/// from a sample that depends on the order of the scan.
+/// Omits the cursor's text, which includes a site.
 fn essence(mut response: SearchResponse) -> Value {
     response.next = response.next.map(|_| String::new());
-    for hint in &mut response.hints {
-        hint.truncate(hint.find(" Did you mean").unwrap_or(hint.len()));
-    }
     json!(response)
 }
 
