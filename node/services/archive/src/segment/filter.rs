@@ -6,11 +6,13 @@
 use super::read::{self, Group, Result};
 use super::write::{FieldColumn, FilePlan, GroupWriter, Medium, write_integers, write_texts};
 use super::{FIRST_FIELD, FIRST_KEY, OFFSET, SegmentInfo, TIME};
+use detection::rules::{EventView, Field, WindowValues};
 use domain::Timestamp;
+use domain::context::rename_reserved;
 use erasure::Erasures;
 use parquet::errors::ParquetError;
 use parquet::file::reader::FileReader;
-use search::KEYS;
+use search::{KEYS, Restorer, value_text};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -36,22 +38,33 @@ impl RowFilter {
     }
 
     /// Checks the parsed fields too, because the raw text may hold a name in escaped form.
+    /// They come from the event, since the columns omit some.
     fn covered_among(
         &self,
         group: &Group<'_>,
         rows: impl Iterator<Item = usize>,
     ) -> Result<Vec<usize>> {
-        let columns = group.text_columns()?;
+        let keys = (0..KEYS.len()).filter(|index| !KEYS[*index].is_number);
+        let keys = keys.map(|index| group.key(index)).collect::<Result<Vec<_>>>()?;
+        let mut restorer = Restorer::default();
+        let windows = WindowValues::default();
+
         let mut covered = Vec::new();
         for row in rows {
-            let raw = group.raw(row)?;
-            let rest = group.rest(row)?;
-            let cells =
-                columns.iter().map(|column| column.get(row)).filter(|cell| !cell.is_empty());
-            let texts = cells.chain([raw.data()]).chain(rest.values().map(String::as_bytes));
-
             let time = group.time(row)?.min(self.arrived);
-            if self.erasures.covers(texts.map(String::from_utf8_lossy), time) {
+            if !self.erasures.reaches(time) {
+                continue;
+            }
+
+            let stored = group.row(row)?;
+            let mut event = restorer.restore_row(&stored);
+            // A view would skip the fields whose names are reserved for context tables.
+            rename_reserved(&mut event);
+            let view = EventView::new(&event, &windows, stored.raw.as_bytes());
+            let strings = value_text(view.value(Field::AllStrings, ""));
+
+            let texts = keys.iter().map(|key| String::from_utf8_lossy(key.get(row)));
+            if self.erasures.covers(texts.chain([strings.into()]), time) {
                 covered.push(row);
             }
         }

@@ -7,7 +7,6 @@ use super::{
 };
 use super::{SegmentInfo, TIME, Version};
 use domain::Timestamp;
-use parquet::basic::Type as PhysicalType;
 use parquet::column::reader::ColumnReader;
 use parquet::data_type::ByteArray;
 use parquet::errors::ParquetError;
@@ -114,16 +113,6 @@ impl<'a> Group<'a> {
         let columns = self.reader.metadata().schema_descr().columns();
         (FIRST_FIELD..columns.len())
             .find(|position| columns[*position].name().eq_ignore_ascii_case(name))
-    }
-
-    /// Returns the key and field columns that hold text.
-    pub fn text_columns(&self) -> Result<Vec<&Column>> {
-        let chunks = self.chunks();
-        (FIRST_KEY..RAW)
-            .chain(FIRST_FIELD..chunks.len())
-            .filter(|position| chunks[*position].column_type() == PhysicalType::BYTE_ARRAY)
-            .map(|position| self.column(position))
-            .collect()
     }
 
     /// Returns each row's encoded [`search::Shape`], or `None` in version 1.

@@ -355,3 +355,16 @@ fn typed_fields_are_those_of_version_2() {
     let names: String = TypedField::CANONICAL.iter().map(|(_, name)| *name).collect();
     assert_eq!(crc32fast::hash(names.as_bytes()), 1_105_346_702);
 }
+
+#[test]
+fn erasure_finds_escaped_names_in_fields_without_a_column() {
+    let identifiers = (0..1_500).map(|number| json!({"badge": format!("u{number:07}")}));
+    let log = json_log(identifiers.chain([json!({"guests": [{"badge": "u0000007"}]})]));
+    for version in [Version::V1, Version::V2] {
+        let segment = Sealed::new(version, log.replace("u0", r"\u00750").as_bytes());
+        segment.catalog.set_erasures(Arc::new(Erasures::only(&Subject::new("u0000007").unwrap())));
+
+        assert_eq!(segment.catalog.erase_next(), Ok(true));
+        assert_eq!(rows(&segment.catalog).len(), 1_499);
+    }
+}
