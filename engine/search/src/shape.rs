@@ -31,6 +31,9 @@ pub(crate) const MAX_DEPTH: usize = 8;
 /// The length at which a column's name is cut, so that a log cannot inflate a file's footer.
 const MAX_COLUMN_CHARS: usize = 96;
 
+/// The memory of a decoded field, besides its name and path.
+const FIELD_WEIGHT: usize = size_of::<Slot>() + size_of::<NamedValue>() + MAX_COLUMN_CHARS;
+
 /// The columns of every segment besides the [`KEYS`], and the one that a bucket's paths add.
 const FIXED_COLUMNS: [&str; 11] = [
     "time", "site", "tenant", "source", "offset", "raw", "schema", "event", "shape", "rest", "day",
@@ -129,6 +132,8 @@ enum Lookup {
 #[derive(Debug)]
 pub struct Shape {
     pub slots: Vec<Slot>,
+    /// An estimate of the bytes in memory. Paths repeat their parents, unlike the encoding.
+    pub weight: usize,
     probe: Event,
 }
 
@@ -137,13 +142,14 @@ impl Shape {
     pub fn decode(mut bytes: &[u8]) -> Option<Self> {
         let origin = Origin::new(take_name(&mut bytes)?, "");
         let probe = Event::new(Timestamp::default(), origin, Body::Generic);
-        let mut shape = Self { slots: Vec::new(), probe };
+        let mut shape = Self { slots: Vec::new(), weight: size_of::<Self>(), probe };
         shape.probe.extra = shape.take_members(&mut bytes, "", 0)?;
 
         while let Some(tag) = bytes.split_off_first() {
             let name = take_name(&mut bytes)?;
             let (typed, _) = TypedField::CANONICAL.iter().find(|(_, known)| *known == name)?;
             let kind = ValueKind::from_tag(*tag)?;
+            shape.weight += FIELD_WEIGHT;
             shape.slots.push(Slot { kind, column: None, path: name.into(), typed: Some(*typed) });
         }
 
@@ -167,6 +173,7 @@ impl Shape {
 
             let name = take_name(bytes)?;
             let path = [prefix, name].concat();
+            self.weight += FIELD_WEIGHT + path.len() + name.len();
             let value = if tag == MAP && depth < MAX_DEPTH {
                 Value::Map(self.take_members(bytes, &(path + "."), depth + 1)?)
             } else {

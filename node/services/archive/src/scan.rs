@@ -53,7 +53,7 @@ pub(crate) struct Scanner<'a> {
     rules: &'a RuleSet,
     must_stop: &'a dyn Fn() -> bool,
     restorer: Restorer,
-    fields: FieldReader,
+    fields: FieldReader<'a>,
     samples: census::Samples,
     pub found: Collector,
 }
@@ -71,7 +71,7 @@ impl<'a> Scanner<'a> {
             rules,
             must_stop,
             restorer: Restorer::default(),
-            fields: FieldReader::default(),
+            fields: FieldReader::new(must_stop),
             samples: census::Samples::new(),
             found: Collector::default(),
         }
@@ -208,8 +208,7 @@ impl<'a> Scanner<'a> {
     ) -> Result<()> {
         for (predicate, result) in results.filter.predicates.iter().zip(&mut results.by_predicate) {
             if is_selected(predicate.operand) && !rows.is_empty() {
-                let check = || check_deadline(self.must_stop);
-                *result = self.fields.evaluate(group, rows, predicate, check)?;
+                *result = self.fields.evaluate(group, rows, predicate)?;
             }
         }
         Ok(())

@@ -3,16 +3,20 @@
 //! Unless the field has a key column, each row's *shape* says where its value is. `Image`, for
 //! example, is in the column `NewProcessName` for some Windows events, and absent from others.
 
+use super::{Result, check_deadline};
 use crate::segment::FIRST_KEY;
 use crate::segment::column::Column;
-use crate::segment::read::{Group, Result};
+use crate::segment::read::Group;
 use detection::rules::EventValue;
 use search::{IRREGULAR, KEYS, Location, Predicate, Shape, ValueKind};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, HashMap};
 
-/// The encoded size of the shapes that a thread keeps decoded. That is about a thousand of them.
-const MAX_CACHED_BYTES: usize = 512 << 10;
+/// The weight of the shapes that a thread keeps decoded. That is about a thousand of them.
+const MAX_CACHED_BYTES: usize = 8 << 20;
+
+/// The values that are tested between two looks at the clock, which costs as much as a test.
+const VALUES_PER_CHECK: usize = 16;
 
 // The indexes of the cells with which every `Cells::table` begins.
 const UNKNOWN: u32 = 0;
@@ -67,13 +71,17 @@ impl<'g> Cells<'g> {
 }
 
 /// Reads fields, and remembers the shapes that it has met.
-#[derive(Default)]
-pub(super) struct FieldReader {
+pub(super) struct FieldReader<'a> {
+    must_stop: &'a dyn Fn() -> bool,
     shapes: HashMap<Vec<u8>, Option<Shape>>,
     shape_bytes: usize,
 }
 
-impl FieldReader {
+impl<'a> FieldReader<'a> {
+    pub fn new(must_stop: &'a dyn Fn() -> bool) -> Self {
+        Self { must_stop, shapes: HashMap::new(), shape_bytes: 0 }
+    }
+
     /// Reads a field in `rows`. The group's other rows are unknown.
     pub fn read<'g>(
         &mut self,
@@ -101,8 +109,7 @@ impl FieldReader {
         group: &Group<'_>,
         rows: &[usize],
         predicate: &Predicate,
-        check_deadline: impl Fn() -> super::Result<()>,
-    ) -> super::Result<Vec<Option<bool>>> {
+    ) -> Result<Vec<Option<bool>>> {
         let cells =
             self.fill(CellsBuilder::new(group, Purpose::Test(predicate)), rows, &predicate.field)?;
         let mut is_used = vec![false; cells.table.len()];
@@ -111,8 +118,11 @@ impl FieldReader {
         }
 
         let mut results = vec![None; cells.table.len()];
-        for (index, cell) in cells.table.iter().enumerate().filter(|(index, _)| is_used[*index]) {
-            check_deadline()?;
+        let used = cells.table.iter().enumerate().filter(|(index, _)| is_used[*index]);
+        for (tested, (index, cell)) in used.enumerate() {
+            if tested % VALUES_PER_CHECK == 0 {
+                check_deadline(self.must_stop)?;
+            }
             results[index] = cell.matches(predicate);
         }
         Ok(cells.rows.iter().map(|index| results[*index as usize]).collect())
@@ -124,13 +134,15 @@ impl FieldReader {
         rows: &[usize],
         field: &str,
     ) -> Result<Cells<'g>> {
+        let must_stop = self.must_stop;
         if let Some(index) = KEYS.iter().position(|key| key.field == field) {
-            builder.add(rows, Location::Key(index))?;
+            builder.add(rows, Location::Key(index), must_stop)?;
         } else if let Some(shapes) = builder.group.shapes()? {
             // The rows of one shape are adjacent.
             for run in rows.chunk_by(|a, b| shapes.rows[*a] == shapes.rows[*b]) {
+                check_deadline(must_stop)?;
                 if let Some(shape) = self.shape(shapes.get(run[0])) {
-                    builder.add(run, shape.locate(field))?;
+                    builder.add(run, shape.locate(field), must_stop)?;
                 }
             }
         }
@@ -140,10 +152,11 @@ impl FieldReader {
     fn shape(&mut self, encoded: &[u8]) -> Option<&Shape> {
         if !self.shapes.contains_key(encoded) {
             if self.shape_bytes > MAX_CACHED_BYTES {
-                *self = Self::default();
+                *self = Self::new(self.must_stop);
             }
-            self.shape_bytes += encoded.len();
-            self.shapes.insert(encoded.to_vec(), Shape::decode(encoded));
+            let shape = Shape::decode(encoded);
+            self.shape_bytes += encoded.len() + shape.as_ref().map_or(0, |shape| shape.weight);
+            self.shapes.insert(encoded.to_vec(), shape);
         }
         self.shapes.get(encoded)?.as_ref()
     }
@@ -208,7 +221,12 @@ impl<'g> CellsBuilder<'g> {
         Self { group, purpose, cells, starts: BTreeMap::new() }
     }
 
-    fn add(&mut self, rows: &[usize], location: Location<'_>) -> Result<()> {
+    fn add(
+        &mut self,
+        rows: &[usize],
+        location: Location<'_>,
+        must_stop: &dyn Fn() -> bool,
+    ) -> Result<()> {
         match location {
             Location::Unknown => {}
             Location::Absent => self.set(rows, |_| ABSENT),
@@ -222,7 +240,7 @@ impl<'g> CellsBuilder<'g> {
                 Some(position) => {
                     self.add_column(rows, Source { position, kind, is_key: false })?
                 }
-                None => self.add_rare(rows, column, kind)?,
+                None => self.add_rare(rows, column, kind, must_stop)?,
             },
         }
         Ok(())
@@ -252,11 +270,17 @@ impl<'g> CellsBuilder<'g> {
         Ok(())
     }
 
-    fn add_rare(&mut self, rows: &[usize], column: &str, kind: ValueKind) -> Result<()> {
+    fn add_rare(
+        &mut self,
+        rows: &[usize],
+        column: &str,
+        kind: ValueKind,
+        must_stop: &dyn Fn() -> bool,
+    ) -> Result<()> {
         for &row in rows {
-            let mut rest = self.group.rest(row)?.into_iter();
+            check_deadline(must_stop)?;
             // Identifiers are not stored at all, and stay unknown.
-            let Some((_, text)) = rest.find(|(name, _)| name.eq_ignore_ascii_case(column)) else {
+            let Some(text) = self.group.rare_field(row, column)? else {
                 break;
             };
             self.cells.rows[row] = self.cells.table.len() as u32;
@@ -300,4 +324,28 @@ pub(super) fn count_values(fields: &[Cells<'_>], rows: &[usize]) -> Vec<Occurren
     }
     counts.retain(|occurrences| occurrences.count > 0);
     counts
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::event::Value;
+
+    #[test]
+    fn cache_keeps_few_shapes_with_long_paths() {
+        let mut reader = FieldReader::new(&|| false);
+        let mut encoder = search::FieldEncoder::default();
+        for letter in 'a'..='h' {
+            let mut event = search::unparsed_event(Default::default(), "");
+            event.extra = vec![("x".into(), Value::Null); 1_200];
+            for _ in 0..8 {
+                event.extra =
+                    vec![(letter.to_string().repeat(250).into(), Value::Map(event.extra))];
+            }
+
+            encoder.encode(&event);
+            assert!(reader.shape(encoder.shape()).is_some());
+            assert!(reader.shapes.len() <= 4, "each takes 2.5 MB");
+        }
+    }
 }

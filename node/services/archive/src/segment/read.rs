@@ -53,6 +53,7 @@ pub(crate) struct Group<'a> {
     columns: Vec<OnceCell<Result<Column>>>,
     raw: RefCell<Option<Cursor>>,
     event: RefCell<Option<Cursor>>,
+    rest: RefCell<Option<Cursor>>,
     times: OnceCell<Result<Vec<i64>>>,
     offsets: OnceCell<Result<Vec<i64>>>,
 }
@@ -65,6 +66,7 @@ impl<'a> Group<'a> {
             reader,
             raw: RefCell::default(),
             event: RefCell::default(),
+            rest: RefCell::default(),
             times: OnceCell::new(),
             offsets: OnceCell::new(),
         })
@@ -120,13 +122,17 @@ impl<'a> Group<'a> {
         (SHAPE < self.columns.len()).then(|| self.column(SHAPE)).transpose()
     }
 
-    /// Returns the rare fields of a row.
-    pub fn rest(&self, row: usize) -> Result<BTreeMap<&str, String>> {
-        let json = if REST < self.columns.len() { self.column(REST)?.get(row) } else { &[] };
-        if json.is_empty() {
-            return Ok(BTreeMap::new());
+    /// Returns a member of a row's `rest`, which only version 2 has.
+    pub fn rare_field(&self, row: usize, name: &str) -> Result<Option<String>> {
+        let json = self.seek(&mut self.rest.borrow_mut(), REST, row)?;
+        if json.data().is_empty() {
+            return Ok(None);
         }
-        serde_json::from_slice(json).map_err(|error| error.to_string())
+        let members: BTreeMap<&str, String> =
+            serde_json::from_slice(json.data()).map_err(|error| error.to_string())?;
+        Ok(members
+            .into_iter()
+            .find_map(|(key, text)| key.eq_ignore_ascii_case(name).then_some(text)))
     }
 
     pub fn raw(&self, row: usize) -> Result<ByteArray> {

@@ -368,3 +368,22 @@ fn erasure_finds_escaped_names_in_fields_without_a_column() {
         assert_eq!(rows(&segment.catalog).len(), 1_499);
     }
 }
+
+/// Returns records with more fields below `parent` than a segment has columns.
+fn wide_log(parent: &str) -> String {
+    let members: Value = (0..400).map(|number| (format!("f{number:03}"), 1)).collect();
+    json_log((0..50).map(|number| json!({"id": number, parent: members})))
+}
+
+#[test]
+fn reading_a_rare_field_stops_at_the_deadline() {
+    let segment = Sealed::new(Version::V2, wide_log("p").as_bytes());
+    let search = plan("* | top p.f399").unwrap();
+    let selector = Selector::Filter(Filter::compile(&search.query).unwrap());
+    let checks = std::cell::Cell::new(0);
+    let must_stop = || checks.replace(checks.get() + 1) > 20;
+
+    let mut scanner = Scanner::new(&selector, &search.goal, &RULES, &must_stop);
+    let result = scanner.scan(&*segment.catalog.open(&segment.id).unwrap(), None, None);
+    assert!(matches!(result, Err(crate::scan::ScanError::Deadline)));
+}
