@@ -24,10 +24,6 @@ pub struct FieldValues<'a> {
 }
 
 impl<'a> FieldValues<'a> {
-    pub const fn slots(&self) -> usize {
-        self.ends.len() / size_of::<u16>()
-    }
-
     /// Returns the text of a slot, which is empty if there is none.
     #[inline]
     pub fn get(&self, slot: usize) -> &'a str {

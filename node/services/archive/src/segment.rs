@@ -8,20 +8,23 @@
 //! Row groups follow each other in time. Within one, version 2 puts similar rows together.
 
 pub(crate) mod column;
+mod dictionary;
 mod fields;
 pub(crate) mod filter;
+mod pages;
 pub(crate) mod partition;
 pub(crate) mod read;
 pub(crate) mod reparse;
 mod write;
 
 use crate::frame::{Contents, Header, Record, StoredFrame, Version};
+use dictionary::{Dictionary, NULL};
 use domain::Timestamp;
-use fields::{FieldLayout, Member, TextProfile};
+use fields::{FieldLayout, Member};
 use parquet::errors::Result;
 use search::{Coverage, KEYS, TimeRange};
 use serde::{Deserialize, Serialize};
-use write::{FilePlan, GroupWriter, Medium, Texts, write_integers, write_texts};
+use write::{FilePlan, GroupWriter, Medium};
 
 /// The footer's entry for the [`SegmentInfo`].
 const INFO_KEY: &str = "watchfire.segment";
@@ -142,7 +145,8 @@ fn write_records(
     let mut order = std::mem::take(&mut layout.members);
     order.sort_by_cached_key(|member| member.record.row.time);
 
-    let filtered_keys = if medium == Medium::Disk { filtered_keys(records) } else { Vec::new() };
+    let common = CommonColumns::new(records);
+    let filtered_keys = if medium == Medium::Memory { Vec::new() } else { common.filtered_keys() };
     let plan = FilePlan { version, medium, fields: &layout.columns, filtered_keys };
     let mut file = plan.create(&info)?;
 
@@ -153,13 +157,14 @@ fn write_records(
             // Similar neighbors compress better, and the nulls of each column form a few long runs.
             // That pays for the field columns.
             group.sort_by_cached_key(|member| {
-                let keys = &member.record.row.keys;
-                (member.shape, keys[USER_KEY].as_str(), keys[DESTINATION_KEY].as_str())
+                // The dictionary's copy of a text is more likely to be in the CPU cache.
+                let text = |key: usize| common.keys[key].get(member.index);
+                (member.shape, text(USER_KEY), text(DESTINATION_KEY))
             });
         }
 
-        let mut writer = file.next_row_group()?;
-        write_common_columns(&mut writer, group)?;
+        let mut writer = GroupWriter::new(&mut file, medium)?;
+        common.write(&mut writer, group)?;
         if version == Version::V2 {
             layout.write(&mut writer, group)?;
         }
@@ -169,15 +174,6 @@ fn write_records(
 
     let bytes = file.into_inner()?;
     Ok((SegmentInfo { bytes: bytes.len() as u64, ..info }, bytes))
-}
-
-/// Returns the key columns that get a Bloom filter.
-fn filtered_keys(records: &[Record<'_>]) -> Vec<&'static str> {
-    let suits = |index: &usize| {
-        let texts = records.iter().map(|record| record.row.keys[*index].as_str());
-        !KEYS[*index].is_number && TextProfile::new(texts).suits_bloom_filter()
-    };
-    (0..KEYS.len()).filter(suits).map(|index| KEYS[index].column).collect()
 }
 
 /// Returns the number of leading records that fill one row group.
@@ -191,27 +187,76 @@ fn next_group_len(members: &[Member<'_>]) -> usize {
     fitting.count()
 }
 
-/// Writes the columns that all versions have.
-fn write_common_columns(group: &mut GroupWriter<'_>, members: &[Member<'_>]) -> Result<()> {
-    let all = || members.iter().map(|member| member.record);
-    write_integers(group, all().map(|record| record.row.time.micros()))?;
-    write_texts(group, all().map(|record| record.site.as_bytes()))?;
-    // The column `tenant` is always null.
-    write_texts(group, all().map(|_| &[][..]))?;
-    write_texts(group, all().map(|record| record.source.as_bytes()))?;
-    write_integers(group, all().map(|record| record.row.offset.cast_signed()))?;
+/// A column with a code for each record of a segment.
+#[derive(Default)]
+struct CodedColumn<'a> {
+    dictionary: Dictionary<'a>,
+    codes: Vec<u32>,
+}
 
-    let mut keys: [Texts; KEYS.len()] = Default::default();
-    for record in all() {
-        for (texts, key) in keys.iter_mut().zip(&record.row.keys) {
-            texts.push(key);
+impl<'a> CodedColumn<'a> {
+    fn push(&mut self, text: &'a str) {
+        self.codes.push(self.dictionary.code(text.as_bytes()));
+    }
+
+    fn get(&self, index: usize) -> &'a [u8] {
+        self.dictionary.texts[self.codes[index] as usize]
+    }
+
+    fn write(&self, group: &mut GroupWriter<'_>, members: &[Member<'_>]) -> Result<()> {
+        let codes: Vec<u32> = members.iter().map(|member| self.codes[member.index]).collect();
+        group.write_coded(&self.dictionary.texts, &codes)
+    }
+}
+
+/// The columns that all versions have, as far as their values repeat.
+#[derive(Default)]
+struct CommonColumns<'a> {
+    sites: CodedColumn<'a>,
+    sources: CodedColumn<'a>,
+    schemas: CodedColumn<'a>,
+    keys: [CodedColumn<'a>; KEYS.len()],
+}
+
+impl<'a> CommonColumns<'a> {
+    fn new(records: &'a [Record<'a>]) -> Self {
+        let mut columns = Self::default();
+        for record in records {
+            columns.sites.push(record.site);
+            columns.sources.push(record.source);
+            columns.schemas.push(record.schema);
+            for (column, key) in columns.keys.iter_mut().zip(&record.row.keys) {
+                column.push(key);
+            }
         }
-    }
-    for texts in &keys {
-        write_texts(group, texts.iter().map(str::as_bytes))?;
+        columns
     }
 
-    write_texts(group, all().map(|record| record.row.raw.as_bytes()))?;
-    write_texts(group, all().map(|record| record.schema.as_bytes()))?;
-    write_texts(group, all().map(|record| record.row.event))
+    /// Returns the key columns that get a Bloom filter.
+    fn filtered_keys(&self) -> Vec<&'static str> {
+        KEYS.iter()
+            .zip(&self.keys)
+            .filter(|(key, column)| !key.is_number && column.dictionary.suits_bloom_filter())
+            .map(|(key, _)| key.column)
+            .collect()
+    }
+
+    /// Writes the columns up to `event`.
+    fn write(&self, group: &mut GroupWriter<'_>, members: &[Member<'_>]) -> Result<()> {
+        let rows = || members.iter().map(|member| &member.record.row);
+        group.write_integers(rows().map(|row| row.time.micros()))?;
+        self.sites.write(group, members)?;
+        // The column `tenant` is always null.
+        group.write_coded(&[], &vec![NULL; members.len()])?;
+        self.sources.write(group, members)?;
+        group.write_integers(rows().map(|row| row.offset.cast_signed()))?;
+
+        for column in &self.keys {
+            column.write(group, members)?;
+        }
+
+        group.write_plain(rows().map(|row| row.raw))?;
+        self.schemas.write(group, members)?;
+        group.write_plain(rows().map(|row| row.event))
+    }
 }

@@ -5,15 +5,16 @@
 //! hardly repeat stay only in the raw record: they do not compress, and a second copy would make a
 //! Windows segment a quarter larger.
 
-use super::write::{FieldColumn, GroupWriter, Medium, TextWriter, Texts, write_texts};
+use super::dictionary::{Dictionary, NULL};
+use super::write::{FieldColumn, GroupWriter, Medium};
 use super::{GROUP_ROWS, Record};
-use domain::entity::hash_bytes;
 use parquet::basic::Type as PhysicalType;
-use parquet::errors::{ParquetError, Result};
+use parquet::errors::Result;
 use search::{Shape, ValueKind};
+use serde::Serializer as _;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+use std::collections::hash_map::Entry;
+use std::collections::{BTreeMap, HashMap};
 use std::net::IpAddr;
 
 /// The most field columns. Each adds about 200 bytes to the footer, which every search reads.
@@ -22,31 +23,43 @@ const MAX_COLUMNS: usize = 256;
 /// A field is frequent if at least one in this many records has it.
 const FREQUENT_ONE_IN: usize = 256;
 
-/// The size of a segment's distinct shapes. A log that invents names would otherwise take any
+/// The weight of a segment's distinct shapes. A log that invents names would otherwise take any
 /// amount of memory. Records with further shapes are stored without one, and searches parse them.
-const MAX_SHAPE_BYTES: usize = 1 << 20;
+const MAX_SHAPE_BYTES: usize = 16 << 20;
 
 /// The distinct values below which even identifiers take little space.
 const MIN_IDENTIFIERS: usize = 1_024;
 
-/// The distinct values below which reading the dictionary is as fast as a Bloom filter.
-const MIN_FILTERED_VALUES: usize = 128;
+/// The largest size of a row's `rest` relative to its raw record. Each name repeats those of its
+/// parents, so nested fields could multiply the size. Searches parse a record that exceeds this.
+const MAX_REST_RATIO: usize = 3;
 
 /// The records that have one shape.
+#[derive(Default)]
 struct ShapeRows<'a> {
     encoded: &'a [u8],
     rows: usize,
-    /// The values of each slot.
-    slots: Vec<Texts>,
+    /// The slots of the frequent fields, in the order of those fields.
+    coded: Vec<CodedSlot>,
     /// The slots of the rare fields, by name.
     rest: BTreeMap<String, usize>,
 }
 
-/// A record, with the number of its shape and its position among the records of that shape.
+/// The values of one slot, as codes of its field's dictionary.
+struct CodedSlot {
+    slot: usize,
+    field: usize,
+    codes: Vec<u32>,
+}
+
+/// A record of a segment.
 #[derive(Clone, Copy)]
 pub(super) struct Member<'a> {
     pub record: &'a Record<'a>,
+    /// The position among all records.
+    pub index: usize,
     pub shape: usize,
+    /// The position among the records of that shape.
     position: usize,
 }
 
@@ -55,153 +68,191 @@ struct Field {
     name: String,
     physical: PhysicalType,
     rows: usize,
-    /// The slot, by the number of each shape that has one.
-    slots: BTreeMap<usize, usize>,
+    slots: Vec<SlotOfShape>,
+}
+
+struct SlotOfShape {
+    shape: usize,
+    slot: usize,
+}
+
+/// The fields of a segment by their lowercase names.
+type Fields = BTreeMap<String, Field>;
+
+/// The distinct values of a frequent field.
+struct Values<'a> {
+    /// `None` once they have turned out to be identifiers.
+    dictionary: Option<Dictionary<'a>>,
+    /// The code at which they hardly repeat, and are checked for identifiers.
+    check_at: Option<u32>,
+}
+
+impl<'a> Values<'a> {
+    fn new(field: &Field) -> Self {
+        let may_be_omitted = field.physical == PhysicalType::BYTE_ARRAY;
+        let varied = MIN_IDENTIFIERS.max(field.rows.min(GROUP_ROWS) / 8);
+        Self {
+            dictionary: Some(Dictionary::default()),
+            check_at: may_be_omitted.then_some(varied as u32),
+        }
+    }
+
+    #[inline]
+    fn code(&mut self, text: &'a str) -> Option<u32> {
+        let dictionary = self.dictionary.as_mut()?;
+        let code = dictionary.code(text.as_bytes());
+        if self.check_at.take_if(|at| *at == code).is_some() && holds_identifiers(dictionary) {
+            self.dictionary = None;
+        }
+        Some(code)
+    }
 }
 
 /// The places of all fields in one segment.
+#[derive(Default)]
 pub(super) struct FieldLayout<'a> {
     /// Number 0 stands for the records without a shape.
     shapes: Vec<ShapeRows<'a>>,
     /// The records, in the order in which they were given.
     pub members: Vec<Member<'a>>,
-    /// The field of each of `columns`.
-    fields: Vec<Field>,
+    /// The values of each frequent field.
+    values: Vec<Values<'a>>,
     pub columns: Vec<FieldColumn>,
 }
 
 impl<'a> FieldLayout<'a> {
     pub fn new(records: &'a [Record<'a>], medium: Medium) -> Self {
-        let mut layout = Self {
-            shapes: Vec::new(),
-            members: Vec::with_capacity(records.len()),
-            fields: Vec::new(),
-            columns: Vec::new(),
-        };
-        layout.add_records(records);
+        let mut layout = Self::default();
+        let mut fields = Vec::from_iter(layout.add_records(records).into_values());
+        for field in &mut fields {
+            field.rows = field.slots.iter().map(|slot| layout.shapes[slot.shape].rows).sum();
+        }
+        fields.sort_by_key(|field| Reverse(field.rows));
 
-        for field in layout.fields_by_frequency() {
-            if field.rows * FREQUENT_ONE_IN >= records.len() && layout.columns.len() < MAX_COLUMNS {
-                layout.add_column(field, medium);
-                continue;
+        let min_rows = records.len().div_ceil(FREQUENT_ONE_IN);
+        let frequent = fields.partition_point(|field| field.rows >= min_rows).min(MAX_COLUMNS);
+        for rare in fields.drain(frequent..) {
+            for SlotOfShape { shape, slot } in rare.slots {
+                layout.shapes[shape].rest.insert(rare.name.clone(), slot);
             }
-            for (shape, slot) in field.slots {
-                layout.shapes[shape].rest.insert(field.name.clone(), slot);
-            }
+        }
+
+        layout.values = fields.iter().map(Values::new).collect();
+        layout.add_values(&fields);
+        for (Field { name, physical, .. }, values) in fields.into_iter().zip(&layout.values) {
+            let Some(dictionary) = &values.dictionary else { continue };
+            let has_bloom_filter = medium != Medium::Memory
+                && physical == PhysicalType::BYTE_ARRAY
+                && dictionary.suits_bloom_filter();
+            layout.columns.push(FieldColumn { name, physical, has_bloom_filter });
         }
         layout
     }
 
-    fn add_records(&mut self, records: &'a [Record<'a>]) {
-        let mut numbers = BTreeMap::from([(&[][..], self.add_shape(&[], 0))]);
+    /// Groups the records by shape, and returns their fields, whose rows are not yet counted.
+    fn add_records(&mut self, records: &'a [Record<'a>]) -> Fields {
+        let mut fields = Fields::new();
+        let mut numbers = HashMap::with_hasher(ahash::RandomState::new());
         let mut shape_bytes = 0;
+        self.shapes.push(ShapeRows::default());
+        self.members.reserve(records.len());
 
-        for record in records {
+        for (index, record) in records.iter().enumerate() {
             let shape = match numbers.entry(record.shape) {
                 Entry::Occupied(known) => *known.get(),
                 Entry::Vacant(_) if shape_bytes >= MAX_SHAPE_BYTES => 0,
-                Entry::Vacant(new) => {
-                    shape_bytes += record.shape.len();
-                    *new.insert(self.add_shape(record.shape, record.values.slots()))
-                }
+                Entry::Vacant(new) => *new.insert(Shape::decode(record.shape).map_or(0, |shape| {
+                    shape_bytes += shape.weight;
+                    add_slots(&mut fields, shape, self.shapes.len());
+                    self.shapes.push(ShapeRows { encoded: record.shape, ..Default::default() });
+                    self.shapes.len() - 1
+                })),
             };
-
-            let ShapeRows { rows, slots, .. } = &mut self.shapes[shape];
-            self.members.push(Member { record, shape, position: *rows });
-            *rows += 1;
-            for (slot, texts) in slots.iter_mut().enumerate() {
-                texts.push(record.values.get(slot));
-            }
+            self.members.push(Member { record, index, shape, position: self.shapes[shape].rows });
+            self.shapes[shape].rows += 1;
         }
-    }
-
-    fn add_shape(&mut self, encoded: &'a [u8], slots: usize) -> usize {
-        let slots = vec![Texts::default(); slots];
-        self.shapes.push(ShapeRows { encoded, rows: 0, slots, rest: BTreeMap::new() });
-        self.shapes.len() - 1
-    }
-
-    fn fields_by_frequency(&self) -> Vec<Field> {
-        let mut fields = BTreeMap::new();
-        for (number, rows) in self.shapes.iter().enumerate() {
-            let Some(shape) = Shape::decode(rows.encoded) else { continue };
-            for (index, slot) in shape.slots.into_iter().take(rows.slots.len()).enumerate() {
-                let Some(name) = slot.column else { continue };
-                let physical = physical_type(slot.kind);
-                let field = fields.entry(name.to_ascii_lowercase()).or_insert_with(|| Field {
-                    name,
-                    physical,
-                    rows: 0,
-                    slots: BTreeMap::new(),
-                });
-
-                // Text can hold values of mixed kinds, because each row's shape knows its own.
-                if field.physical != physical {
-                    field.physical = PhysicalType::BYTE_ARRAY;
-                }
-                field.rows += rows.rows;
-                field.slots.insert(number, index);
-            }
-        }
-
-        let mut fields: Vec<Field> = fields.into_values().collect();
-        fields.sort_by_key(|field| Reverse(field.rows));
         fields
     }
 
-    /// Gives a field a column, unless it holds identifiers.
-    fn add_column(&mut self, field: Field, medium: Medium) {
-        let mut has_bloom_filter = false;
-        if medium == Medium::Disk && field.physical == PhysicalType::BYTE_ARRAY {
-            let profile = TextProfile::new(
-                field
-                    .slots
-                    .iter()
-                    .flat_map(|(shape, slot)| self.shapes[*shape].slots[*slot].iter()),
-            );
-            if profile.is_of_identifiers() {
-                return;
+    /// Fills the dictionaries in one pass over the records. One for each would miss the CPU cache.
+    fn add_values(&mut self, frequent: &[Field]) {
+        for (field, Field { slots, .. }) in frequent.iter().enumerate() {
+            for &SlotOfShape { shape, slot } in slots {
+                let ShapeRows { coded, rows, .. } = &mut self.shapes[shape];
+                coded.push(CodedSlot { slot, field, codes: Vec::with_capacity(*rows) });
             }
-            has_bloom_filter = profile.suits_bloom_filter();
         }
 
-        let name = field.name.clone();
-        self.columns.push(FieldColumn { name, physical: field.physical, has_bloom_filter });
-        self.fields.push(field);
+        for Member { record, shape, .. } in &self.members {
+            for CodedSlot { slot, field, codes } in &mut self.shapes[*shape].coded {
+                if let Some(code) = self.values[*field].code(record.values.get(*slot)) {
+                    codes.push(code);
+                }
+            }
+        }
     }
 
     /// Writes `shape`, `rest` and the field columns of a row group.
     pub fn write(&self, group: &mut GroupWriter<'_>, members: &[Member<'_>]) -> Result<()> {
-        write_texts(group, members.iter().map(|member| self.shapes[member.shape].encoded))?;
-        let rests = members.iter().map(|member| self.shapes[member.shape].rest_of(member.position));
-        write_texts(group, rests.collect::<Result<Vec<_>>>()?.iter().map(Vec::as_slice))?;
+        let shapes: Vec<&[u8]> = self.shapes.iter().map(|shape| shape.encoded).collect();
+        let mut codes: Vec<u32> = members.iter().map(|member| member.shape as u32).collect();
+        group.write_coded(&shapes, &codes)?;
+        let rests = members.iter().map(|member| self.shapes[member.shape].rest_of(member.record));
+        group.write_plain(rests.map(Option::unwrap_or_default))?;
 
         let runs: Vec<&[Member<'_>]> = members.chunk_by(|a, b| a.shape == b.shape).collect();
-        for field in &self.fields {
-            let mut column = TextWriter::next(group)?;
+        for (field, values) in self.values.iter().enumerate() {
+            let Some(dictionary) = &values.dictionary else { continue };
+            codes.clear();
             for run in &runs {
-                let shape = run[0].shape;
-                let Some(slot) = field.slots.get(&shape) else {
-                    column.add_nulls(run.len());
-                    continue;
-                };
-                let texts = &self.shapes[shape].slots[*slot];
-                column.extend(run.iter().map(|member| texts.get(member.position).as_bytes()))?;
+                let slots = &self.shapes[run[0].shape].coded;
+                match slots.binary_search_by_key(&field, |slot| slot.field) {
+                    Ok(at) => {
+                        codes.extend(run.iter().map(|member| slots[at].codes[member.position]))
+                    }
+                    Err(_) => codes.resize(codes.len() + run.len(), NULL),
+                }
             }
-            column.close()?;
+            group.write_coded(&dictionary.texts, &codes)?;
         }
         Ok(())
     }
 }
 
 impl ShapeRows<'_> {
-    fn rest_of(&self, position: usize) -> Result<Vec<u8>> {
+    /// Returns the JSON of a record's rare fields, unless it has none or they take too much room.
+    fn rest_of(&self, record: &Record<'_>) -> Option<Vec<u8>> {
         if self.rest.is_empty() {
-            return Ok(Vec::new());
+            return None;
         }
-        let members: BTreeMap<&String, &str> =
-            self.rest.iter().map(|(name, slot)| (name, self.slots[*slot].get(position))).collect();
-        serde_json::to_vec(&members).map_err(|error| ParquetError::External(error.into()))
+        let members = self.rest.iter().map(|(name, slot)| (name, record.values.get(*slot)));
+        let mut json = vec![0; MAX_REST_RATIO * record.row.raw.len()];
+        let mut room = &mut json[..];
+        serde_json::Serializer::new(&mut room).collect_map(members).ok()?;
+
+        let unused = room.len();
+        json.truncate(json.len() - unused);
+        Some(json)
+    }
+}
+
+/// Adds the slots of the shape with this `number` to their fields.
+fn add_slots(fields: &mut Fields, shape: Shape, number: usize) {
+    for (index, slot) in shape.slots.into_iter().enumerate() {
+        let Some(name) = slot.column else { continue };
+        let physical = physical_type(slot.kind);
+        let field = fields.entry(name.to_ascii_lowercase()).or_insert_with(|| Field {
+            name,
+            physical,
+            rows: 0,
+            slots: Vec::new(),
+        });
+
+        // Text can hold values of mixed kinds, because each row's shape knows its own.
+        if field.physical != physical {
+            field.physical = PhysicalType::BYTE_ARRAY;
+        }
+        field.slots.push(SlotOfShape { shape: number, slot: index });
     }
 }
 
@@ -214,58 +265,10 @@ const fn physical_type(kind: ValueKind) -> PhysicalType {
     }
 }
 
-/// A summary of a column's texts.
-#[derive(Default)]
-pub(super) struct TextProfile {
-    /// The number of leading texts that `distinct` describes.
-    sampled: usize,
-    distinct: usize,
-    /// The number of identifiers among the first [`MIN_IDENTIFIERS`] distinct texts.
-    identifiers: usize,
-    /// Whether any of those is more than digits.
-    has_words: bool,
-    /// Whether any text has a capital letter or is not ASCII. This is exact.
-    has_case: bool,
-}
-
-impl TextProfile {
-    pub fn new<'a>(texts: impl Iterator<Item = &'a str>) -> Self {
-        let mut profile = Self::default();
-        // One flag per hash value counts the distinct texts closely enough.
-        let mut is_seen = vec![false; 2 * GROUP_ROWS];
-
-        for text in texts.filter(|text| !text.is_empty()) {
-            profile.has_case = profile.has_case
-                || !text.is_ascii()
-                || text.bytes().any(|byte| byte.is_ascii_uppercase());
-            if profile.sampled == GROUP_ROWS {
-                continue;
-            }
-
-            profile.sampled += 1;
-            let hash = hash_bytes(text.as_bytes()) as usize % is_seen.len();
-            if std::mem::replace(&mut is_seen[hash], true) {
-                continue;
-            }
-            profile.distinct += 1;
-            if profile.distinct <= MIN_IDENTIFIERS {
-                profile.identifiers += usize::from(is_identifier(text));
-                profile.has_words |= !text.bytes().all(|byte| byte.is_ascii_digit());
-            }
-        }
-        profile
-    }
-
-    const fn is_of_identifiers(&self) -> bool {
-        let is_varied = self.distinct >= MIN_IDENTIFIERS && 8 * self.distinct >= self.sampled;
-        is_varied && 2 * self.identifiers > MIN_IDENTIFIERS
-    }
-
-    /// Returns whether searches could use a Bloom filter. It holds exact bytes, whereas they ignore
-    /// case and accept any spelling of a number.
-    pub const fn suits_bloom_filter(&self) -> bool {
-        !self.has_case && self.distinct >= MIN_FILTERED_VALUES && self.has_words
-    }
+fn holds_identifiers(dictionary: &Dictionary<'_>) -> bool {
+    let sample = dictionary.texts.iter().take(MIN_IDENTIFIERS);
+    let identifiers = sample.filter(|text| str::from_utf8(text).is_ok_and(is_identifier));
+    2 * identifiers.count() > MIN_IDENTIFIERS
 }
 
 /// Recognizes GUIDs, timestamps, process IDs and random tokens, but not commands or addresses.

@@ -3,9 +3,10 @@
 //! An *erasure* deletes a person's or host's data up to a certain time, and *covers* the rows that
 //! name it. A `Group` is a Parquet row group, and its *key* columns hold commonly searched fields.
 
+use super::dictionary::Dictionary;
 use super::read::{self, Group, Result};
-use super::write::{FieldColumn, FilePlan, GroupWriter, Medium, write_integers, write_texts};
-use super::{FIRST_FIELD, FIRST_KEY, OFFSET, SegmentInfo, TIME};
+use super::write::{FieldColumn, FilePlan, GroupWriter, Medium};
+use super::{EVENT, FIRST_FIELD, FIRST_KEY, OFFSET, RAW, REST, SegmentInfo, TIME};
 use detection::rules::{EventView, Field, WindowValues};
 use domain::Timestamp;
 use domain::context::rename_reserved;
@@ -126,7 +127,7 @@ pub(crate) fn select(
 
     let mut copy = plan.create(info).map_err(reason)?;
     for (group, rows) in groups.iter().zip(rows).filter(|(_, rows)| !rows.is_empty()) {
-        let mut writer = copy.next_row_group().map_err(reason)?;
+        let mut writer = GroupWriter::new(&mut copy, plan.medium).map_err(reason)?;
         for position in (0..columns.len().min(FIRST_FIELD)).chain(used.iter().copied()) {
             copy_column(group, position, rows, &mut writer)?;
         }
@@ -158,9 +159,16 @@ fn copy_column(
 ) -> Result<()> {
     if matches!(position, TIME | OFFSET) {
         let values = if position == TIME { group.times()? } else { group.offsets()? };
-        return write_integers(writer, rows.iter().map(|row| values[*row])).map_err(reason);
+        return writer.write_integers(rows.iter().map(|row| values[*row])).map_err(reason);
     }
 
     let column = group.column(position)?;
-    write_texts(writer, rows.iter().map(|row| column.get(*row))).map_err(reason)
+    let texts = rows.iter().map(|row| column.get(*row));
+    if matches!(position, RAW | EVENT | REST) {
+        return writer.write_plain(texts).map_err(reason);
+    }
+
+    let mut dictionary = Dictionary::default();
+    let codes: Vec<u32> = texts.map(|text| dictionary.code(text)).collect();
+    writer.write_coded(&dictionary.texts, &codes).map_err(reason)
 }

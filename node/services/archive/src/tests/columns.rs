@@ -369,15 +369,12 @@ fn erasure_finds_escaped_names_in_fields_without_a_column() {
     }
 }
 
-/// Returns records with more fields below `parent` than a segment has columns.
-fn wide_log(parent: &str) -> String {
-    let members: Value = (0..400).map(|number| (format!("f{number:03}"), 1)).collect();
-    json_log((0..50).map(|number| json!({"id": number, parent: members})))
-}
-
 #[test]
 fn reading_a_rare_field_stops_at_the_deadline() {
-    let segment = Sealed::new(Version::V2, wide_log("p").as_bytes());
+    // These are more fields than a segment has columns.
+    let members: Value = (0..400).map(|number| (format!("f{number:03}"), 1)).collect();
+    let log = json_log((0..50).map(|number| json!({"id": number, "p": members})));
+    let segment = Sealed::new(Version::V2, log.as_bytes());
     let search = plan("* | top p.f399").unwrap();
     let selector = Selector::Filter(Filter::compile(&search.query).unwrap());
     let checks = std::cell::Cell::new(0);
@@ -386,4 +383,29 @@ fn reading_a_rare_field_stops_at_the_deadline() {
     let mut scanner = Scanner::new(&selector, &search.goal, &RULES, &must_stop);
     let result = scanner.scan(&*segment.catalog.open(&segment.id).unwrap(), None, None);
     assert!(matches!(result, Err(crate::scan::ScanError::Deadline)));
+}
+
+#[test]
+fn long_names_of_rare_fields_do_not_multiply_the_size() {
+    let parent = "p".repeat(90);
+    let members: Value = (0..70).map(|number| (format!("f{number}"), 1)).collect();
+    let record = json_log([json!({&parent: members})].into_iter());
+    let segment = Sealed::new(Version::V2, (processes() + &record).as_bytes());
+
+    let file = segment.catalog.open(&segment.id).unwrap();
+    let rest = segment.columns().iter().position(|(name, _)| name == "rest").unwrap();
+    assert!(
+        file.metadata().row_group(0).column(rest).uncompressed_size() < 3 * record.len() as i64
+    );
+    assert_eq!(segment.count(&format!("{parent}.f69:1")), Some(1));
+}
+
+#[test]
+fn rows_in_several_groups_and_pages_keep_their_values() {
+    let log =
+        json_log((0..34_000).map(|id| json!({"id": id, "room": format!("the hall {}", id / 100)})));
+    let segment = Sealed::new(Version::V2, log.as_bytes());
+
+    assert!(rows(&segment.catalog).iter().map(|row| &row.raw).eq(log.lines()));
+    assert_eq!(segment.count(r#"room:"the hall 327" id:>=32700 id:<32800"#), Some(100));
 }
