@@ -145,6 +145,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ),
     ("crdts", &["coordination", "incidents"], "registers; its maps and sets hold hash maps"),
     ("compact_str", &["domain"], "short texts of events without an allocation each"),
+    ("serde_bytes", &["search"], "copies the encoded fields of a row at once"),
     (
         "serde_json",
         &["coordination", "search", "domain", "parsers", "indicators", "detection", "response"],

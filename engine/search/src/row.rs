@@ -63,14 +63,21 @@ static KEY_FIELDS: LazyLock<[Field; KEYS.len()]> =
 pub struct Row<'a> {
     pub time: Timestamp,
     pub offset: u64,
-    pub keys: [Text; KEYS.len()],
+    #[serde(borrow)]
+    pub keys: [&'a str; KEYS.len()],
     pub raw: &'a str,
     /// The encoded event, if `raw` cannot be parsed again.
+    #[serde(with = "serde_bytes")]
     pub event: &'a [u8],
 }
 
 impl Row<'_> {
     pub fn keys_of(event: &Event) -> [Text; KEYS.len()] {
+        Self::keys_among(event, [true; KEYS.len()])
+    }
+
+    /// Reads only the keys that the event may have. An absent one takes the longest to look up.
+    pub fn keys_among(event: &Event, may_have: [bool; KEYS.len()]) -> [Text; KEYS.len()] {
         let windows = WindowValues::default();
         let fields = &*KEY_FIELDS;
         let view = EventView::new(event, &windows, &[]);
@@ -78,6 +85,9 @@ impl Row<'_> {
         std::array::from_fn(|index| {
             let key = KEYS[index];
             let mut text = Text::default();
+            if !may_have[index] {
+                return text;
+            }
             match view.value(fields[index], key.field) {
                 None => {}
                 Some(EventValue::Int(port @ 0..=65_535)) if key.is_number => {

@@ -20,6 +20,7 @@ const MAX_SHAPE_BYTES: usize = 8 << 10;
 pub struct FieldValues<'a> {
     text: &'a str,
     /// The end of each value in `text`, as two bytes in little-endian order.
+    #[serde(with = "serde_bytes")]
     ends: &'a [u8],
 }
 
@@ -40,6 +41,7 @@ pub struct FieldEncoder {
     shape: Vec<u8>,
     text: String,
     ends: Vec<u8>,
+    has_unstored_value: bool,
 }
 
 impl FieldEncoder {
@@ -55,6 +57,11 @@ impl FieldEncoder {
         &self.shape
     }
 
+    /// Returns whether the shape names all fields. It lacks those inside an unstored value.
+    pub const fn is_shape_complete(&self) -> bool {
+        !self.shape.is_empty() && !self.has_unstored_value
+    }
+
     pub fn values(&self) -> FieldValues<'_> {
         FieldValues { text: &self.text, ends: &self.ends }
     }
@@ -63,6 +70,7 @@ impl FieldEncoder {
         self.shape.clear();
         self.text.clear();
         self.ends.clear();
+        self.has_unstored_value = false;
     }
 
     fn add_event(&mut self, event: &Event) -> Option<()> {
@@ -82,7 +90,7 @@ impl FieldEncoder {
                 EventValue::Str(text) => self.add_text(&text, ValueKind::Text),
                 EventValue::Int(number) => self.add_scalar(number, ValueKind::Integer),
                 EventValue::Float(number) => self.add_scalar(number, ValueKind::Float),
-                EventValue::Bool(flag) => self.add_scalar(flag, ValueKind::Boolean),
+                EventValue::Bool(flag) => self.add_flag(flag),
                 EventValue::Array(items) => self.add_list(items.iter().map(|item| match item {
                     EventValue::Str(text) => Some(&**text),
                     _ => None,
@@ -100,7 +108,7 @@ impl FieldEncoder {
                 Value::Text(text) => self.add_text(text, ValueKind::Text),
                 Value::Int(number) => self.add_scalar(number, ValueKind::Integer),
                 Value::Float(number) => self.add_scalar(number, ValueKind::Float),
-                Value::Bool(flag) => self.add_scalar(flag, ValueKind::Boolean),
+                Value::Bool(flag) => self.add_flag(*flag),
                 Value::Null => ValueKind::Null,
                 Value::List(items) => self.add_list(items.iter().map(Value::as_str)),
                 Value::Map(_) if depth == MAX_DEPTH => ValueKind::Unstored,
@@ -111,6 +119,7 @@ impl FieldEncoder {
                     continue;
                 }
             };
+            self.has_unstored_value |= kind == ValueKind::Unstored;
             self.end_slot(name, kind)?;
         }
         self.shape.push(END);
@@ -125,6 +134,10 @@ impl FieldEncoder {
         kind
     }
 
+    fn add_flag(&mut self, value: bool) -> ValueKind {
+        self.add_text(if value { "true" } else { "false" }, ValueKind::Boolean)
+    }
+
     fn add_scalar(&mut self, value: impl Display, kind: ValueKind) -> ValueKind {
         write!(self.text, "{value}").map_or(ValueKind::Unstored, |()| kind)
     }
@@ -136,12 +149,14 @@ impl FieldEncoder {
         json.map_or(ValueKind::Unstored, |json| self.add_text(&json, ValueKind::List))
     }
 
+    #[inline]
     fn end_slot(&mut self, name: &str, kind: ValueKind) -> Option<()> {
         self.ends.extend(u16::try_from(self.text.len()).ok()?.to_le_bytes());
         self.shape.push(kind as u8);
         self.add_name(name)
     }
 
+    #[inline]
     fn add_name(&mut self, name: &str) -> Option<()> {
         self.shape.push(name.len().try_into().ok()?);
         self.shape.extend_from_slice(name.as_bytes());

@@ -10,9 +10,11 @@
 use domain::event::Value;
 use domain::{Event, EventBatch, Text, Timestamp, codec};
 use parsers::RecordNotes;
-use search::{FieldEncoder, FieldValues, Row, TABLE_HEADER, TimeRange, rejected_event, source_key};
+use search::{
+    FieldEncoder, FieldValues, KEYS, Row, TABLE_HEADER, TimeRange, rejected_event, source_key,
+};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::sync::Arc;
 
 /// The format of a frame, and of the segment that it becomes.
@@ -30,7 +32,8 @@ impl Version {
 }
 
 /// The size at which a frame ends, so that it fits into a message with one more record.
-const FRAME_BYTES: usize = 512 << 10;
+/// From 512 KiB on, the allocator would map fresh pages for each.
+const FRAME_BYTES: usize = 448 << 10;
 
 /// The length and the checksum that precede a frame.
 const PREFIX_BYTES: usize = 8;
@@ -103,6 +106,7 @@ impl Header {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Frame {
     pub(crate) header: Header,
+    #[serde(with = "serde_bytes")]
     pub(crate) bytes: Vec<u8>,
 }
 
@@ -112,15 +116,23 @@ struct RowFields<'a> {
     /// The position of the shape among those of the frame.
     shape_number: usize,
     /// The shape, in the first row that has it.
+    #[serde(borrow, with = "serde_bytes")]
     new_shape: Option<&'a [u8]>,
     #[serde(borrow)]
     values: FieldValues<'a>,
 }
 
+/// A shape that the current frame has.
+#[derive(Clone, Copy)]
+struct KnownShape {
+    number: usize,
+    may_have_key: [bool; KEYS.len()],
+}
+
 struct FrameBuilder {
     version: Version,
     fields: FieldEncoder,
-    shape_numbers: BTreeMap<Vec<u8>, usize>,
+    shapes: HashMap<Vec<u8>, KnownShape, ahash::RandomState>,
     header: Header,
     rows: Vec<u8>,
     frames: Vec<Frame>,
@@ -141,11 +153,21 @@ impl FrameBuilder {
         let schema = schema.filter(|_| matches!(text, std::borrow::Cow::Borrowed(_)));
         let schema_number = schema.map_or(0, |schema| self.header.schema_number(schema));
         let encoded = if schema.is_none() { Row::encode_event(event) } else { Vec::new() };
-        let row = Row { time, offset, keys: Row::keys_of(event), raw: &text, event: &encoded };
+
+        if self.version == Version::V2 {
+            self.fields.encode(event);
+        }
+        let known = self.shapes.get(self.fields.shape()).copied();
+        let keys = match known {
+            Some(shape) => Row::keys_among(event, shape.may_have_key),
+            None => Row::keys_of(event),
+        };
+        let keys = keys.each_ref().map(Text::as_str);
+        let row = Row { time, offset, keys, raw: &text, event: &encoded };
 
         // This fails only above the codec's size limit, and the decoder rejects such records.
-        if codec::append(&(schema_number as u32, row), &mut self.rows).is_ok()
-            && self.add_fields(event).is_ok()
+        if codec::append(&(schema_number as u32, &row), &mut self.rows).is_ok()
+            && self.add_fields(&row, known).is_ok()
         {
             let Header { rows, times, .. } = &mut self.header;
             *times = if *rows == 0 { TimeRange::at(time) } else { times.hull(TimeRange::at(time)) };
@@ -153,17 +175,18 @@ impl FrameBuilder {
         }
     }
 
-    fn add_fields(&mut self, event: &Event) -> Result<(), codec::Error> {
+    /// Appends the fields that were encoded last, which are those of `row`.
+    fn add_fields(&mut self, row: &Row<'_>, known: Option<KnownShape>) -> Result<(), codec::Error> {
         if self.version == Version::V1 {
             return Ok(());
         }
 
-        self.fields.encode(event);
         let shape = self.fields.shape();
-        let known = self.shape_numbers.get(shape).copied();
-        let shape_number = known.unwrap_or(self.shape_numbers.len());
+        let shape_number = known.map_or(self.shapes.len(), |known| known.number);
         if known.is_none() {
-            self.shape_numbers.insert(shape.to_vec(), shape_number);
+            let may_have_key =
+                row.keys.map(|key| !key.is_empty() || !self.fields.is_shape_complete());
+            self.shapes.insert(shape.to_vec(), KnownShape { number: shape_number, may_have_key });
         }
 
         let new_shape = known.is_none().then_some(shape);
@@ -187,7 +210,7 @@ impl FrameBuilder {
         self.header.start = end;
         self.header.rows = 0;
         self.header.schemas.clear();
-        self.shape_numbers.clear();
+        self.shapes.clear();
     }
 }
 
@@ -210,12 +233,15 @@ pub(crate) fn encode(
         rows: 0,
         schemas: Vec::new(),
     };
+    // A row takes about twice as much as its record, and the last one exceeds the frame's size.
+    let raw_bytes: usize = batches.iter().map(|positioned| positioned.batch.bytes.len()).sum();
+    let capacity = (2 * raw_bytes).min(FRAME_BYTES + FRAME_BYTES / 16);
     let mut builder = FrameBuilder {
         version,
         fields: FieldEncoder::default(),
-        shape_numbers: BTreeMap::new(),
+        shapes: HashMap::default(),
         header,
-        rows: Vec::new(),
+        rows: Vec::with_capacity(capacity),
         frames: Vec::new(),
     };
 

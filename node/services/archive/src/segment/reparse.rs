@@ -52,7 +52,8 @@ impl KeyedRow {
 
     fn record(&self) -> Record<'_> {
         let StoredRow { time, site, source, offset, raw, schema, event } = &self.row;
-        let row = Row { time: *time, offset: *offset, keys: self.keys.clone(), raw, event };
+        let keys = self.keys.each_ref().map(Text::as_str);
+        let row = Row { time: *time, offset: *offset, keys, raw, event };
         Record {
             site,
             source,
