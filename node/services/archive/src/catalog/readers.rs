@@ -14,8 +14,9 @@ use parquet::file::reader::{FileReader, SerializedFileReader};
 use parquet::file::serialized_reader::ReadOptionsBuilder;
 use std::sync::Arc;
 
-/// The size of the pieces in which a journal is converted. A search repeats at most this much work.
-const PIECE_BYTES: usize = 512 << 10;
+/// The sizes of the pieces in which a journal is converted. Large ones are faster to convert and to
+/// scan. A search repeats at most the work for the smallest.
+const PIECE_BYTES: [usize; 3] = [8 << 20, 2 << 20, 512 << 10];
 
 /// One journal is open for analyzed records, and one for deferred records.
 const MAX_SNAPSHOTS: usize = 2;
@@ -42,7 +43,8 @@ impl Snapshot {
     /// Converts what follows the complete pieces: further whole pieces, and then a new tail.
     fn catch_up(&mut self, journal: &[u8]) -> Result<()> {
         let mut rest = journal.get(self.complete_bytes..).ok_or("the journal has shrunk")?;
-        while let Some(length) = frame::prefix_len(rest, PIECE_BYTES) {
+        while let Some(length) = PIECE_BYTES.iter().find_map(|size| frame::prefix_len(rest, *size))
+        {
             self.complete.push(convert(&mut self.info, &rest[..length])?);
             self.complete_bytes += length;
             rest = &rest[length..];
