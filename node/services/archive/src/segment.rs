@@ -11,6 +11,7 @@ pub(crate) mod column;
 mod dictionary;
 mod fields;
 pub(crate) mod filter;
+mod overlap;
 mod pages;
 pub(crate) mod partition;
 pub(crate) mod read;
@@ -165,8 +166,12 @@ fn write_records(
 
         let mut writer = GroupWriter::new(&mut file, medium)?;
         common.write(&mut writer, group)?;
+        let rows = group.iter().map(|member| &member.record.row);
         if version == Version::V2 {
+            writer.write_plain(rows.map(|row| overlap::shorten(row.event, row.raw.as_bytes())))?;
             layout.write(&mut writer, group)?;
+        } else {
+            writer.write_plain(rows.map(|row| row.event))?;
         }
         writer.close()?;
         rest = later;
@@ -241,7 +246,7 @@ impl<'a> CommonColumns<'a> {
             .collect()
     }
 
-    /// Writes the columns up to `event`.
+    /// Writes the columns before `event`.
     fn write(&self, group: &mut GroupWriter<'_>, members: &[Member<'_>]) -> Result<()> {
         let rows = || members.iter().map(|member| &member.record.row);
         group.write_integers(rows().map(|row| row.time.micros()))?;
@@ -256,7 +261,6 @@ impl<'a> CommonColumns<'a> {
         }
 
         group.write_plain(rows().map(|row| row.raw))?;
-        self.schemas.write(group, members)?;
-        group.write_plain(rows().map(|row| row.event))
+        self.schemas.write(group, members)
     }
 }

@@ -5,7 +5,7 @@ use super::write::fixed_columns;
 use super::{
     EVENT, FIRST_FIELD, FIRST_KEY, INFO_KEY, OFFSET, RAW, REST, SCHEMA, SHAPE, SITE, SOURCE,
 };
-use super::{SegmentInfo, TIME, Version};
+use super::{SegmentInfo, TIME, Version, overlap};
 use domain::Timestamp;
 use parquet::column::reader::ColumnReader;
 use parquet::data_type::ByteArray;
@@ -140,7 +140,10 @@ impl<'a> Group<'a> {
     }
 
     pub fn event(&self, row: usize) -> Result<ByteArray> {
-        self.seek(&mut self.event.borrow_mut(), EVENT, row)
+        let stored = self.seek(&mut self.event.borrow_mut(), EVENT, row)?;
+        let [overlap::SHORTENED, shortened @ ..] = stored.data() else { return Ok(stored) };
+        let whole = overlap::restore(shortened, self.raw(row)?.data());
+        Ok(whole.ok_or("an event does not fit its record")?.into())
     }
 
     fn seek(&self, cursor: &mut Option<Cursor>, position: usize, row: usize) -> Result<ByteArray> {
