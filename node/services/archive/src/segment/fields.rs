@@ -3,7 +3,7 @@
 //! A record's *shape* lists its fields as *slots*, each with the name of a column. A frequent field
 //! gets that column, and the rare ones go to the JSON object in `rest`. Identifiers that
 //! hardly repeat stay only in the raw record: they do not compress, and a second copy would make a
-//! Windows segment a quarter larger.
+//! Windows segment a quarter larger. The parts in a bucket pay that price.
 
 use super::dictionary::{Dictionary, NULL};
 use super::write::{FieldColumn, GroupWriter, Medium};
@@ -88,8 +88,8 @@ struct Values<'a> {
 }
 
 impl<'a> Values<'a> {
-    fn new(field: &Field) -> Self {
-        let may_be_omitted = field.physical == PhysicalType::BYTE_ARRAY;
+    fn new(field: &Field, medium: Medium) -> Self {
+        let may_be_omitted = medium != Medium::Bucket && field.physical == PhysicalType::BYTE_ARRAY;
         let varied = MIN_IDENTIFIERS.max(field.rows.min(GROUP_ROWS) / 8);
         Self {
             dictionary: Some(Dictionary::default()),
@@ -129,7 +129,8 @@ impl<'a> FieldLayout<'a> {
         }
         fields.sort_by_key(|field| Reverse(field.rows));
 
-        let min_rows = records.len().div_ceil(FREQUENT_ONE_IN);
+        let min_rows =
+            if medium == Medium::Bucket { 1 } else { records.len().div_ceil(FREQUENT_ONE_IN) };
         let frequent = fields.partition_point(|field| field.rows >= min_rows).min(MAX_COLUMNS);
         for rare in fields.drain(frequent..) {
             for SlotOfShape { shape, slot } in rare.slots {
@@ -137,7 +138,7 @@ impl<'a> FieldLayout<'a> {
             }
         }
 
-        layout.values = fields.iter().map(Values::new).collect();
+        layout.values = fields.iter().map(|field| Values::new(field, medium)).collect();
         layout.add_values(&fields);
         for (Field { name, physical, .. }, values) in fields.into_iter().zip(&layout.values) {
             let Some(dictionary) = &values.dictionary else { continue };

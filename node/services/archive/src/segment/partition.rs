@@ -6,7 +6,8 @@
 //! segment has of its sources, and a search lets the parts of a segment claim them together.
 
 use super::read::{self, Group, Result};
-use super::{SITE, SOURCE, SegmentInfo, filter};
+use super::reparse::{KeyedRow, write_rows};
+use super::{Medium, SITE, SOURCE, SegmentInfo, filter};
 use crate::frame::Version;
 use domain::Timestamp;
 use domain::entity::hash_bytes;
@@ -84,6 +85,8 @@ pub(crate) fn split(file: &dyn FileReader, id: &str) -> Result<Vec<Part>> {
     let whole = read::info(file)?;
     let groups = Group::open_all(file)?;
 
+    let mut unassigned = read_rows(&groups)?;
+
     let mut parts = Vec::new();
     for (partition, places) in limit(assign_rows(&groups)?, whole.created) {
         let directory = partition.directory();
@@ -93,11 +96,9 @@ pub(crate) fn split(file: &dyn FileReader, id: &str) -> Result<Vec<Part>> {
         let path = format!("{directory}/{id}");
 
         let info = SegmentInfo { id, ..describe(&whole, &groups, &places)? };
-        let mut rows = vec![Vec::new(); groups.len()];
-        for Place { group, row } in places {
-            rows[group].push(row);
-        }
-        parts.push(Part { path, content: filter::select(&groups, &info, &rows)? });
+        let rows = places.iter().filter_map(|place| unassigned[place.group][place.row].take());
+        let (_, content) = write_rows(info, rows.collect(), Medium::Bucket)?;
+        parts.push(Part { path, content });
     }
     Ok(parts)
 }
@@ -105,6 +106,14 @@ pub(crate) fn split(file: &dyn FileReader, id: &str) -> Result<Vec<Part>> {
 /// Returns a part without rows, which reveals nothing about the records of `whole`.
 pub(crate) fn empty_part(whole: &SegmentInfo) -> Result<Vec<u8>> {
     filter::select(&[], &describe(whole, &[], &[])?, &[])
+}
+
+/// Reads all rows by group. Reading those of each part would decompress the pages repeatedly.
+fn read_rows(groups: &[Group<'_>]) -> Result<Vec<Vec<Option<KeyedRow>>>> {
+    groups
+        .iter()
+        .map(|group| (0..group.len()).map(|row| KeyedRow::read(group, row).map(Some)).collect())
+        .collect()
 }
 
 fn assign_rows(groups: &[Group<'_>]) -> Result<Partitions> {
@@ -136,11 +145,6 @@ fn limit(partitions: Partitions, arrival: Timestamp) -> Partitions {
             partition.day = arrival.micros().div_euclid(DAY_MICROS);
         }
         limited.entry(partition).or_default().extend(places);
-    }
-
-    // Searches rely on the order of a segment's rows.
-    for places in limited.values_mut() {
-        places.sort_unstable();
     }
     limited
 }

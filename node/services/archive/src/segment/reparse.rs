@@ -25,7 +25,7 @@ const MAX_DECODERS: usize = 256;
 const MAX_HEADER_OFFSET: u64 = 512;
 
 #[derive(Clone)]
-struct KeyedRow {
+pub(super) struct KeyedRow {
     row: StoredRow,
     keys: [Text; KEYS.len()],
     /// Empty until the row is written.
@@ -33,7 +33,7 @@ struct KeyedRow {
 }
 
 impl KeyedRow {
-    fn read(group: &Group<'_>, at: usize) -> Result<Self> {
+    pub fn read(group: &Group<'_>, at: usize) -> Result<Self> {
         let mut keys: [Text; KEYS.len()] = Default::default();
         for (index, key) in keys.iter_mut().enumerate() {
             *key = Text::from_utf8_lossy(group.key(index)?.get(at));
@@ -116,19 +116,31 @@ pub(crate) fn with_parsers(
         }
     }
 
-    // The columns are built from the new events, so they keep nothing that a parser has masked.
+    write_rows(info, rows, Medium::Disk).map(Some)
+}
+
+/// Writes a segment whose columns are chosen and filled anew, from the events of `rows`. They
+/// therefore keep nothing that a parser has masked.
+pub(super) fn write_rows(
+    info: SegmentInfo,
+    mut rows: Vec<KeyedRow>,
+    medium: Medium,
+) -> Result<(SegmentInfo, Vec<u8>)> {
     let version = read::version(&info)?;
     if version == Version::V2 {
         let mut restorer = Restorer::default();
+        let mut encoder = FieldEncoder::default();
         for stored in &mut rows {
-            stored.fields.encode(&restorer.restore_row(&stored.row));
+            encoder.encode(&restorer.restore_row(&stored.row));
+            // A clone has no spare capacity.
+            stored.fields = encoder.clone();
         }
     }
 
     let records: Vec<Record<'_>> = rows.iter().map(KeyedRow::record).collect();
     let times = records.iter().map(|record| TimeRange::at(record.row.time)).reduce(TimeRange::hull);
-    let written = write_records(SegmentInfo { times, ..info }, &records, version, Medium::Disk);
-    written.map(Some).map_err(|error| error.to_string())
+    let written = write_records(SegmentInfo { times, ..info }, &records, version, medium);
+    written.map_err(|error| error.to_string())
 }
 
 /// Returns the header at the start of a source that was not recognized as a table on arrival.

@@ -25,6 +25,8 @@ const ZSTD_LEVEL: i32 = 1;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Medium {
     Disk,
+    /// A part for SQL engines. They cannot parse `raw`, so rare fields and identifiers get columns.
+    Bucket,
     /// A converted journal, which is not worth compressing or filtering.
     Memory,
 }
@@ -65,7 +67,7 @@ impl FilePlan<'_> {
         let info =
             serde_json::to_string(info).map_err(|error| ParquetError::External(error.into()))?;
         let compression = match self.medium {
-            Medium::Disk => Compression::ZSTD(ZstdLevel::try_new(ZSTD_LEVEL)?),
+            Medium::Disk | Medium::Bucket => Compression::ZSTD(ZstdLevel::try_new(ZSTD_LEVEL)?),
             Medium::Memory => Compression::UNCOMPRESSED,
         };
 

@@ -5,12 +5,14 @@ use crate::adapters::files::SEGMENT;
 use crate::catalog::Catalog;
 use crate::frame::{JournalKind, Version};
 use crate::scan::{Scanner, Selector};
-use crate::segment::{RAW, SegmentInfo};
+use crate::segment::read::Group;
+use crate::segment::{RAW, SegmentInfo, partition};
 use detection::rules::{EventView, RuleSet, TypedField, WindowValues};
 use domain::Event;
 use domain::entropy::Rng;
 use erasure::{Erasures, Subject};
 use parquet::basic::Type;
+use parquet::file::reader::SerializedFileReader;
 use search::{
     Collector, Filter, Restorer, Search, SearchRequest, SearchResponse, StoredRow, field_text,
     quote,
@@ -418,4 +420,21 @@ fn stored_event_does_not_repeat_the_message() {
 
     assert!(file.metadata().row_group(0).column(crate::segment::EVENT).uncompressed_size() < 200);
     assert_eq!(rows(&new.catalog)[0].event, rows(&old.catalog)[0].event);
+}
+
+#[test]
+fn parts_have_columns_for_rare_fields_and_identifiers() {
+    let tickets = json_log((0..1_500).map(|number| json!({"ticket": format!("t-{number:08}")})));
+    let logon = r#"{"EventTime":"2026-01-05T08:00:00Z","EventID":7,"Channel":"Security"}"#;
+    let segment = Sealed::new(Version::V2, format!("{tickets}{logon}\n").as_bytes());
+
+    let mut found = Vec::new();
+    for part in partition::split(&*segment.catalog.open(&segment.id).unwrap(), "1").unwrap() {
+        let file = SerializedFileReader::new(bytes::Bytes::from(part.content)).unwrap();
+        let group = Group::open(&file, 0).unwrap();
+        for position in ["ticket", "EventID"].iter().filter_map(|name| group.field_position(name)) {
+            found.push(group.column(position).unwrap().get(0).to_vec());
+        }
+    }
+    assert_eq!(found, ["t-00000000", "7"].map(str::as_bytes));
 }
