@@ -19,6 +19,7 @@ use search::{
 };
 use serde_json::{Value, json};
 use std::sync::{Arc, LazyLock};
+use vault::{MasterKeys, Policy, Scope, Vault};
 
 static RULES: LazyLock<RuleSet> = LazyLock::new(|| RuleSet::load_only(&[]).0);
 
@@ -36,7 +37,10 @@ struct Sealed {
 
 impl Sealed {
     fn new(version: Version, log: &[u8]) -> Self {
-        let dir = tempfile::tempdir().unwrap();
+        Self::in_dir(tempfile::tempdir().unwrap(), version, log)
+    }
+
+    fn in_dir(dir: tempfile::TempDir, version: Version, log: &[u8]) -> Self {
         let catalog = open(dir.path());
         let (frames, _) = encode_as(version, log, false);
         catalog.append(&frames, JournalKind::Analyzed, NOW).unwrap();
@@ -437,4 +441,46 @@ fn parts_have_columns_for_rare_fields_and_identifiers() {
         }
     }
     assert_eq!(found, ["t-00000000", "7"].map(str::as_bytes));
+}
+
+#[test]
+fn encrypted_segment_hides_its_columns_and_stays_searchable() {
+    let dir = tempfile::tempdir().unwrap();
+    let keys = MasterKeys::parse(&vault::generate_key()).unwrap();
+    let vault =
+        Vault::mount(&[dir.path().into()], Policy { keys, scope: Scope::All, generation: 0 });
+    let segment = Sealed::in_dir(dir, Version::V2, processes().as_bytes());
+    segment.catalog.set_erasures(Arc::new(Erasures::only(&Subject::new("f101").unwrap())));
+
+    for awaits_erasure in [true, false] {
+        let stored = std::fs::read(segment.catalog.dir.path(&segment.id, SEGMENT)).unwrap();
+        for text in ["NewProcessName", "0.exe"] {
+            assert!(segment.mentions(text) && !String::from_utf8_lossy(&stored).contains(text));
+        }
+        assert_eq!(segment.count("file.hash:f7 remark:seldom"), Some(1));
+        assert_eq!(segment.count("Image:*2.exe"), Some(99));
+        assert_eq!(segment.catalog.erase_next(), Ok(awaits_erasure));
+    }
+
+    drop(vault);
+    assert_eq!(segment.count("*"), None);
+}
+
+#[test]
+fn journal_that_spans_an_upgrade_is_searched_in_full() {
+    let dir = tempfile::tempdir().unwrap();
+    let catalog = open(dir.path());
+    let log = processes();
+    let start: String = log.split_inclusive('\n').take(150).collect();
+    for (version, log) in [(Version::V1, start), (Version::V2, log)] {
+        let (frames, _) = encode_as(version, log.as_bytes(), false);
+        catalog.append(&frames, JournalKind::Analyzed, NOW).unwrap();
+    }
+    catalog.close_journals();
+
+    let segment = Sealed { id: catalog.first(|_| true).unwrap().id, catalog, _dir: dir };
+    for is_journal in [true, false] {
+        assert_eq!(segment.count("Image:*1.exe"), Some(100));
+        assert_eq!(segment.catalog.seal_next(), Ok(is_journal));
+    }
 }
