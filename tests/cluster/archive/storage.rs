@@ -90,7 +90,7 @@ fn fields_are_stored_only_after_all_nodes_are_upgraded() {
 
 #[test]
 fn retention_deletes_old_and_excess_segments_and_says_so() {
-    let region = start_region(1, "[archive]\nretention_days = 2\nmax_gb = 0.00002\n");
+    let region = start_region(1, "[archive]\nretention_days = 2\nmax_gb = 0.000005\n");
     let dir = &region.dir().to_owned();
     let auth = key(dir, "viewer");
     // A journal's name begins with the time of its creation.

@@ -152,7 +152,7 @@ impl FrameBuilder {
         // stored instead of the schema.
         let schema = schema.filter(|_| matches!(text, std::borrow::Cow::Borrowed(_)));
         let schema_number = schema.map_or(0, |schema| self.header.schema_number(schema));
-        let encoded = if schema.is_none() { Row::encode_event(event) } else { Vec::new() };
+        let encoded = if schema.is_none() { self.encode_event(event) } else { Vec::new() };
 
         if self.version == Version::V2 {
             self.fields.encode(event);
@@ -173,6 +173,19 @@ impl FrameBuilder {
             *times = if *rows == 0 { TimeRange::at(time) } else { times.hull(TimeRange::at(time)) };
             *rows += 1;
         }
+    }
+
+    fn encode_event(&self, event: &Event) -> Vec<u8> {
+        if self.version == Version::V1 {
+            return Row::encode_event(event);
+        }
+        // The row has these already, and they compress badly.
+        Row::encode_event(&Event {
+            time: Timestamp::default(),
+            position: Default::default(),
+            raw: Default::default(),
+            ..event.clone()
+        })
     }
 
     /// Appends the fields that were encoded last, which are those of `row`.

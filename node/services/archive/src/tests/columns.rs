@@ -419,11 +419,12 @@ fn rows_in_several_groups_and_pages_keep_their_values() {
 #[test]
 fn stored_event_does_not_repeat_the_message() {
     let log = format!("Jan  5 08:00:00 web1 sshd[1]: {}end\n", "word ".repeat(200));
-    let [old, new] = [Version::V1, Version::V2].map(|version| Sealed::new(version, log.as_bytes()));
-    let file = new.catalog.open(&new.id).unwrap();
+    let segment = Sealed::new(Version::V2, log.as_bytes());
+    let file = segment.catalog.open(&segment.id).unwrap();
 
     assert!(file.metadata().row_group(0).column(crate::segment::EVENT).uncompressed_size() < 200);
-    assert_eq!(rows(&new.catalog)[0].event, rows(&old.catalog)[0].event);
+    let (_, events) = encode_as(Version::V2, log.as_bytes(), false);
+    super::assert_restores(&rows(&segment.catalog), events, "sshd");
 }
 
 #[test]
