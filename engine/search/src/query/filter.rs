@@ -187,9 +187,10 @@ fn evaluate_rows(
         Condition::Any(parts) => (parts, true),
     };
 
-    let mut results = vec![Some(!decisive); rows];
+    let mut parts = parts.iter().map(|part| evaluate_rows(part, terms, rows));
+    let mut results = parts.next().unwrap_or_else(|| vec![Some(!decisive); rows]);
     for part in parts {
-        for (result, next) in results.iter_mut().zip(evaluate_rows(part, terms, rows)) {
+        for (result, next) in results.iter_mut().zip(part) {
             if *result != Some(decisive) && next != Some(!decisive) {
                 *result = next;
             }
