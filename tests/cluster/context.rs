@@ -79,7 +79,7 @@ fn map_locates_the_listed_incidents() {
     session.wait_for("/incidents?map=on&view=closed", "No listed incident has a country");
 
     // Germany is only a destination, of scans from inside, outside and an unlocated address.
-    for scanner in ["10.0.9.66", VAGUE, "192.0.2.201"] {
+    for scanner in ["10.0.9.66", VAGUE, "198.18.0.7"] {
         fs::write(cluster.dir().join(scanner), Conn::scan(scanner, BERLIN)).unwrap();
         cluster.run(&format!("send {scanner} --to us-1"));
     }
