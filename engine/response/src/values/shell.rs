@@ -5,6 +5,7 @@
 //! to `escape`, which returns the text to insert or the reason why that would be unsafe.
 
 mod code;
+mod condition;
 mod pipeline;
 mod position;
 mod tolerance;
@@ -117,6 +118,10 @@ impl Shell {
 
     /// Returns the values that are safe for every program that may receive one from here.
     fn tolerance(&self) -> Tolerance {
+        if condition::is_evaluated(&self.outline, self.offset) {
+            return Tolerance::Inert;
+        }
+
         let may_substitute = self.quote == Some('"') && self.unsafe_reason == Some(UNQUOTABLE);
         let substitution =
             self.nested.iter().filter(|nested| may_substitute && nested.is_in_parentheses());

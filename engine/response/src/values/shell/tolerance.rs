@@ -23,12 +23,17 @@ const REMOTE_COPIERS: &str = "rsync scp";
 /// Returns the options of `program` whose value is a command, or may name one.
 fn command_options(program: &str) -> &'static str {
     match program {
-        "nmap" => "--script",
-        "rsync" => "-e --rsh --rsync-path",
-        "scp" | "sftp" => "-D -F -S -o",
-        "script" | "sg" => "-c --command",
+        "nmap" => "--datadir --script",
+        "rsync" => "-M -e --remote-option --rsh --rsync-path",
+        "scp" => "-D -F -S -o",
+        "script" => "-c --command",
+        "sftp" => "-D -F -S -b -o -s",
+        "sg" => "-c",
         "ssh" => "-F -I -o",
-        "tar" => "-F -I --checkpoint-action --to-command --use-compress-program",
+        "tar" => {
+            "-F -I --checkpoint-action --info-script --new-volume-script --rmt-command \
+             --rsh-command --to-command --use-compress-program"
+        }
         "tcpdump" => "-z",
         _ => "",
     }
@@ -72,6 +77,10 @@ impl Tolerance {
 
     /// Returns the tolerance of the standard input of the command that consists of `words`.
     pub fn of_input(words: &[String]) -> Self {
+        if words.first().is_some_and(|path| is_variable(path) && !is_interpreter(path)) {
+            return Self::Inert;
+        }
+
         let runs_input =
             words.first().is_some_and(|path| is_listed(INPUT_RUNNERS, &program_name(path)));
         let has_command = words.iter().any(|word| word == "-c");
@@ -177,6 +186,11 @@ fn program_name(path: &str) -> String {
     let name = path.rsplit('/').next().unwrap_or(path).trim_end_matches(".exe");
     let unversioned = name.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.');
     unversioned.trim_matches(['$', '{', '}']).to_lowercase()
+}
+
+/// Returns whether a shell variable supplies the file name in `path`, which may then be a shell.
+fn is_variable(path: &str) -> bool {
+    path.rsplit('/').next().is_some_and(|name| name.contains(['$', '}']))
 }
 
 fn is_interpreter(path: &str) -> bool {
