@@ -140,9 +140,14 @@ impl Inventory {
 
     /// Returns the IDs of the segments on all nodes other than `except`.
     pub fn held(&self, except: Option<&str>) -> BTreeSet<&str> {
+        self.held_by(|node| Some(node) != except)
+    }
+
+    /// Returns the IDs of the segments on the selected nodes.
+    pub fn held_by(&self, is_selected: impl Fn(&str) -> bool) -> BTreeSet<&str> {
         self.nodes
             .iter()
-            .filter(|(name, _)| Some(name.as_str()) != except)
+            .filter(|(name, _)| is_selected(name))
             .flat_map(|(_, holdings)| holdings.days.values().flatten())
             .filter(|segment| segment.state == SegmentState::Held)
             .map(|segment| segment.id.as_str())

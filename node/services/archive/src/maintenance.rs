@@ -180,8 +180,9 @@ impl Archive {
     /// Makes the copies of segments that the cluster lacks, and uploads a segment to the bucket.
     /// Returns whether it had work.
     async fn copy(self: &Arc<Self>, schedule: &mut Schedule) -> Result<bool> {
-        let repaired = self.repair(schedule).await;
-        let uploaded = self.upload().await;
+        let reachable = self.survey(&schedule.members).await;
+        let repaired = self.repair(schedule, &reachable).await;
+        let uploaded = self.upload(&reachable).await;
         if repaired == Ok(true) || uploaded == Ok(true) {
             schedule.repeat_now();
         }

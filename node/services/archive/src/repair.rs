@@ -31,7 +31,7 @@ type Result<T> = std::result::Result<T, String>;
 /// The schedule of the copier, on the monotonic clock.
 #[derive(Clone, Default)]
 pub(crate) struct Schedule {
-    members: Vec<Member>,
+    pub members: Vec<Member>,
     members_changed_at: Duration,
     next_survey: Duration,
     next_save: Duration,
@@ -54,10 +54,12 @@ impl Schedule {
 }
 
 impl Archive {
-    /// Surveys the cluster and makes the missing copies. Returns whether it made any.
-    pub(crate) async fn repair(self: &Arc<Self>, schedule: &mut Schedule) -> Result<bool> {
-        let reachable = self.survey(&schedule.members).await;
-
+    /// Schedules the next survey and makes the missing copies. Returns whether it made any.
+    pub(crate) async fn repair(
+        self: &Arc<Self>,
+        schedule: &mut Schedule,
+        reachable: &[Member],
+    ) -> Result<bool> {
         let now = self.deps.clock.now();
         let is_settling = reachable.len() < schedule.members.len()
             && now < schedule.members_changed_at + MAX_SURVEY_INTERVAL;
@@ -70,7 +72,7 @@ impl Archive {
             schedule.next_save = now + SAVE_PAUSE_PER_SEGMENT * count;
             saved = self.with_catalog(|catalog| catalog.save_inventory()).await;
         }
-        saved.and(self.make_copies(&schedule.members, &reachable).await)
+        saved.and(self.make_copies(&schedule.members, reachable).await)
     }
 
     /// Returns the selected segments of this node that no other node has, except empty ones and

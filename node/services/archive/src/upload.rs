@@ -11,12 +11,13 @@
 //! its objects exist, and replaces them in the same form. A node may neither read nor delete
 //! objects, so a part that has no rows left is replaced with an empty one.
 
-use crate::Archive;
 use crate::adapters::bucket::{Bucket, BucketError, Destination, Sizes};
 use crate::adapters::files::SEGMENT;
 use crate::catalog::Catalog;
+use crate::inventory::Inventory;
 use crate::segment::SegmentInfo;
 use crate::segment::partition::{self, Part};
+use crate::{Archive, Member};
 use coordination::control_log::tenants::DEFAULT_TENANT;
 use futures_util::future::join_all;
 use std::collections::{BTreeMap, BTreeSet};
@@ -179,6 +180,25 @@ async fn put(bucket: &impl Destination, object: &Object) -> Result<(), BucketErr
     bucket.put(&object.key, object.content.clone()).await
 }
 
+/// Returns whether this is a restored part that the holders of its whole segment replace, because
+/// they may have moved its rows. `reachable` includes this node.
+///
+/// Fails if no holder is reachable. They may never return, so the part must stay outdated.
+pub(crate) fn is_left_to_holders(
+    info: &SegmentInfo,
+    inventory: &Inventory,
+    reachable: &[&str],
+) -> Result<bool> {
+    let Some(whole) = info.whole_id() else { return Ok(false) };
+    if inventory.held_by(|node| reachable.contains(&node)).contains(whole) {
+        return Ok(true);
+    }
+    if inventory.held(None).contains(whole) {
+        return Err("only unreachable nodes hold its whole segment; start or remove them".into());
+    }
+    Ok(false)
+}
+
 enum Failure {
     Segment(String),
     /// A failure that the other segments would meet too.
@@ -187,14 +207,16 @@ enum Failure {
 
 impl Archive {
     /// Uploads the next segment that is absent or outdated. Returns whether there was one.
-    pub(crate) async fn upload(self: &Arc<Self>) -> Result<bool> {
+    pub(crate) async fn upload(self: &Arc<Self>, reachable: &[Member]) -> Result<bool> {
         let Some(config) = &self.deps.config.bucket else { return Ok(false) };
 
+        let reachable: Vec<_> = reachable.iter().map(|member| member.name.as_str()).collect();
+        let parsers = self.deps.rules.current().parsers().digest();
         let mut result = Ok(false);
-        for info in self.catalog.next_uploads() {
+        for info in self.catalog.next_uploads(parsers) {
             let config = config.clone();
             let bucket = self.with_catalog(move |_| Bucket::new(&config).map_err(reason)).await?;
-            match self.upload_segment(&bucket, info.clone()).await {
+            match self.upload_segment(&bucket, info.clone(), &reachable).await {
                 Ok(()) => {
                     self.with_catalog(move |catalog| catalog.mark_uploaded(&info)).await?;
                     return Ok(true);
@@ -210,9 +232,9 @@ impl Archive {
         self: &Arc<Self>,
         bucket: &Bucket,
         info: SegmentInfo,
+        reachable: &[&str],
     ) -> Result<(), Failure> {
-        // The holders of the whole segment replace its parts, and may have moved their rows.
-        if info.whole_id().is_some_and(|whole| self.inventory().held(None).contains(whole)) {
+        if is_left_to_holders(&info, &self.inventory(), reachable).map_err(Failure::Segment)? {
             return Ok(());
         }
 

@@ -19,7 +19,7 @@ const ATTEMPTS: usize = 16;
 
 impl State {
     /// Returns the filter that has yet to be applied to an entry.
-    fn filter(&self, Entry { info, checked, .. }: &Entry) -> Option<RowFilter> {
+    pub(super) fn filter(&self, Entry { info, checked, .. }: &Entry) -> Option<RowFilter> {
         // An erasure covers a record that is dated before it or arrived before it.
         let earliest = info.times?.from.min(info.created);
         let is_due = *checked != self.erasures.digest() && self.erasures.reaches(earliest);

@@ -26,14 +26,19 @@ impl Catalog {
     }
 
     /// Returns the next segments to upload. New ones go first, because they need fewer rights.
-    pub fn next_uploads(&self) -> Vec<SegmentInfo> {
-        let oldest = |is_outdated: bool| {
-            self.select("", ATTEMPTS, |entry| {
-                let is_due = self.awaits_upload(entry) && entry.is_outdated == is_outdated;
-                is_due.then(|| entry.info.clone())
-            })
+    /// `parsers` is the current digest of the added parsers, or 0 if there are none.
+    pub fn next_uploads(&self, parsers: u64) -> Vec<SegmentInfo> {
+        let state = lock(&self.state);
+        // A holder that lags would bring back the rows that another has erased, masked or moved.
+        let is_lagging = |entry: &Entry| {
+            let awaits_parsers = parsers != 0 && entry.parsed != parsers;
+            state.filter(entry).is_some() || (awaits_parsers && !self.is_origin(&entry.info))
         };
-        [oldest(false), oldest(true)].concat()
+
+        let due = || state.entries.values().filter(|entry| self.awaits_upload(entry));
+        let new = due().filter(|entry| !entry.is_outdated).take(ATTEMPTS);
+        let outdated = due().filter(|entry| entry.is_outdated && !is_lagging(entry)).take(ATTEMPTS);
+        new.chain(outdated).map(|entry| entry.info.clone()).collect()
     }
 
     /// Notes the paths of a segment's parts, before it is replaced.

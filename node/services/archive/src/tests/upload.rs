@@ -5,9 +5,10 @@ use crate::adapters::bucket::{BucketError, Destination, Sizes};
 use crate::catalog::Catalog;
 use crate::fanout::assign;
 use crate::frame::JournalKind;
+use crate::inventory::{Day, Holder, Inventory, Page};
 use crate::segment::SegmentInfo;
 use crate::segment::partition::MAX_PARTITIONS;
-use crate::upload::{Object, Upload, send};
+use crate::upload::{Object, Upload, is_left_to_holders, send};
 use erasure::{Erasures, Subject};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -45,7 +46,7 @@ impl MemoryBucket {
     }
 
     async fn update(&self, catalog: &Catalog) -> Result<(), BucketError> {
-        for info in catalog.next_uploads() {
+        for info in catalog.next_uploads(0) {
             let upload = Upload::new(catalog, info.clone(), None).unwrap();
             let outdated = upload.find_outdated(self).await?;
             send(self, upload.prepare(catalog, outdated).unwrap()).await?;
@@ -94,10 +95,14 @@ fn sale(app: &str, user: &str) -> String {
     format!("{}\n", serde_json::json!({ "app": app, "time": "2026-01-02T08:00:00Z", "who": user }))
 }
 
-fn add_parser(catalog: &Catalog) {
+fn till_parser() -> parsers::Parsers {
     let till = "name: till\ndescription: A till.\nlogsource: {product: till, service: till}\n\
         reader: json\nmatch: {app: till}\nmap: {time: time}\nevents: [{class: generic}]\n";
-    let parsers = parsers::Parsers::new(vec![parsers::Parser::from_yaml(till).unwrap()]);
+    parsers::Parsers::new(vec![parsers::Parser::from_yaml(till).unwrap()])
+}
+
+fn add_parser(catalog: &Catalog) {
+    let parsers = till_parser();
     while catalog.reparse_next(&parsers).unwrap() {}
 }
 
@@ -186,7 +191,7 @@ async fn erasure_empties_a_part_after_a_restart() {
     assert_eq!(catalog.unchecked(), 1);
     bucket.update(&catalog).await.unwrap();
     assert_eq!(bucket.texts(""), texts(&catalog));
-    assert!(open(temp.path()).next_uploads().is_empty());
+    assert!(open(temp.path()).next_uploads(0).is_empty());
 }
 
 #[tokio::test]
@@ -272,6 +277,50 @@ async fn record_stays_in_its_old_part_until_the_new_one_is_written() {
         assert_eq!(bucket.update(&catalog).await.is_ok(), refused.is_none());
         assert_eq!(bucket.texts(""), texts(&catalog));
     }
+}
+
+#[test]
+fn outdated_segment_waits_for_a_due_erasure() {
+    let temp = tempfile::tempdir().unwrap();
+    let catalog = sealed(temp.path(), &(sale("till", "ann") + &sale("till", "mallory")));
+    let digest = till_parser().digest();
+    add_parser(&catalog);
+    catalog.set_erasures(Arc::new(Erasures::only(&Subject::new("mallory").unwrap())));
+    assert!(catalog.next_uploads(digest).is_empty());
+
+    assert_eq!(catalog.erase_next(), Ok(true));
+    assert_eq!(catalog.next_uploads(digest).len(), 1);
+}
+
+#[test]
+fn holder_of_a_copy_waits_for_the_current_parsers() {
+    let temp = tempfile::tempdir().unwrap();
+    let origin = sealed(temp.path(), &(sale("till", "ann") + &sale("till", "mallory")));
+    let digest = till_parser().digest();
+    erase_mallory(&origin);
+    assert_eq!(origin.next_uploads(digest).len(), 1);
+
+    let holder = open_as("eu-2", temp.path());
+    assert!(holder.next_uploads(digest).is_empty());
+    add_parser(&holder);
+    assert_eq!(holder.next_uploads(digest).len(), 1);
+    assert_eq!(holder.next_uploads(0).len(), 1, "removed parsers hold up nothing");
+}
+
+#[test]
+fn restored_part_is_left_only_to_a_reachable_holder() {
+    let temp = tempfile::tempdir().unwrap();
+    let origin = sealed(temp.path(), &interleaved_log());
+    let part = infos(&restore(&temp.path().join("restored"), &prepare(&origin))).remove(0);
+    let segments = infos(&origin).iter().map(Into::into).collect();
+    let page = Page::new(Holder::default(), segments, &BTreeMap::new(), Day::MIN);
+    let mut inventory = Inventory::default();
+    inventory.update(vec![("eu-1", page)]);
+
+    assert_eq!(is_left_to_holders(&part, &inventory, &["eu-1", "eu-2"]), Ok(true));
+    assert!(is_left_to_holders(&part, &inventory, &["eu-2"]).is_err());
+    inventory.retain_members(|_| true, NOW);
+    assert_eq!(is_left_to_holders(&part, &inventory, &["eu-2"]), Ok(false));
 }
 
 #[test]
