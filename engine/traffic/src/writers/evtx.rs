@@ -1,7 +1,7 @@
 //! Windows event logs in their binary format, EVTX.
 //!
 //! A file is a header and *chunks* of 64 KiB. A record holds only values, and refers to a
-//! *template* of binary XML with their places. A chunk stores each template at its first use.
+//! *template* of binary XML with their locations. A chunk stores each template at its first use.
 //!
 //! The files are input for forensic readers, and not for Windows itself: they have no checksums or
 //! lookup tables, and are marked as still in use, because the header is written first.
@@ -90,14 +90,14 @@ impl Writer for Evtx {
 
 /// A value of a record.
 struct Field {
-    place: Place,
+    location: Location,
     kind: u8,
     bytes: Vec<u8>,
 }
 
-/// The place of a value in the XML.
+/// The location of a value in the XML.
 #[derive(Clone, Copy)]
-enum Place {
+enum Location {
     Element(&'static str),
     Attribute {
         element: &'static str,
@@ -111,19 +111,19 @@ enum Place {
 const SYSTEM_FIELDS: usize = 6;
 
 fn fields(event: &WindowsEvent, record_id: u64, file_time: i64) -> Vec<Field> {
-    let text = |place, text: &str| Field { place, kind: STRING, bytes: utf16(text) };
-    let number = |place, kind, bytes: &[u8]| Field { place, kind, bytes: bytes.to_vec() };
-    let created = Place::Attribute { element: "TimeCreated", name: "SystemTime" };
+    let text = |location, text: &str| Field { location, kind: STRING, bytes: utf16(text) };
+    let number = |location, kind, bytes: &[u8]| Field { location, kind, bytes: bytes.to_vec() };
+    let created = Location::Attribute { element: "TimeCreated", name: "SystemTime" };
 
     let system: [Field; SYSTEM_FIELDS] = [
-        text(Place::Attribute { element: "Provider", name: "Name" }, event.provider),
-        number(Place::Element("EventID"), UINT16, &event.id.to_le_bytes()),
+        text(Location::Attribute { element: "Provider", name: "Name" }, event.provider),
+        number(Location::Element("EventID"), UINT16, &event.id.to_le_bytes()),
         number(created, FILE_TIME, &file_time.to_le_bytes()),
-        number(Place::Element("EventRecordID"), UINT64, &record_id.to_le_bytes()),
-        text(Place::Element("Channel"), event.channel),
-        text(Place::Element("Computer"), &event.computer),
+        number(Location::Element("EventRecordID"), UINT64, &record_id.to_le_bytes()),
+        text(Location::Element("Channel"), event.channel),
+        text(Location::Element("Computer"), &event.computer),
     ];
-    let data = event.data.iter().map(|(name, value)| text(Place::Data(name), value));
+    let data = event.data.iter().map(|(name, value)| text(Location::Data(name), value));
     system.into_iter().chain(data).collect()
 }
 
@@ -247,14 +247,14 @@ impl Chunk {
         let [low, high] = (index as u16).to_le_bytes();
         let substitution = [SUBSTITUTION, low, high, field.kind];
 
-        let element = match field.place {
-            Place::Element(name) => self.open(name),
-            Place::Attribute { element, name } => self.open_with(element, name, &substitution),
-            Place::Data(name) => {
+        let element = match field.location {
+            Location::Element(name) => self.open(name),
+            Location::Attribute { element, name } => self.open_with(element, name, &substitution),
+            Location::Data(name) => {
                 self.open_with("Data", "Name", &[vec![TEXT, STRING], counted(name)].concat())
             }
         };
-        if !matches!(field.place, Place::Attribute { .. }) {
+        if !matches!(field.location, Location::Attribute { .. }) {
             self.bytes.extend(substitution);
         }
         self.close(element);

@@ -36,7 +36,7 @@ struct Path {
 
 /// The facts about an offset in the text that decide `^` and `$`.
 #[derive(Clone, Copy)]
-struct Place {
+struct Anchors {
     is_start: bool,
     is_end: bool,
 }
@@ -97,8 +97,8 @@ impl Builder<'_> {
     fn state(&mut self, index: usize) -> Option<State> {
         let node = self.nodes[index];
         let is_start = index == 0;
-        let paths = self.paths(node, Place { is_start, is_end: false })?;
-        let final_paths = self.paths(node, Place { is_start, is_end: true })?;
+        let paths = self.paths(node, Anchors { is_start, is_end: false })?;
+        let final_paths = self.paths(node, Anchors { is_start, is_end: true })?;
 
         let mut by_byte = [SKIP; 256];
         let classes = self.nfa.byte_classes();
@@ -127,7 +127,7 @@ impl Builder<'_> {
     }
 
     /// Returns the paths from `start`, the preferred one first.
-    fn paths(&self, start: NodeId, place: Place) -> Option<Vec<Path>> {
+    fn paths(&self, start: NodeId, anchors: Anchors) -> Option<Vec<Path>> {
         let mut paths = Vec::new();
         let mut visited = BTreeSet::new();
         let mut pending = vec![Path { end: start, boundaries: 0 }];
@@ -152,8 +152,8 @@ impl Builder<'_> {
                 }
                 Node::Look { look, next } => {
                     let holds = match look {
-                        Look::Start => place.is_start,
-                        Look::End => place.is_end,
+                        Look::Start => anchors.is_start,
+                        Look::End => anchors.is_end,
                         _ => return None,
                     };
                     if holds {

@@ -71,14 +71,14 @@ impl Partition {
     }
 }
 
-/// The place of a row in its segment.
+/// The position of a row in its segment.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Place {
+struct RowPosition {
     group: usize,
     row: usize,
 }
 
-type Partitions = BTreeMap<Partition, Vec<Place>>;
+type Partitions = BTreeMap<Partition, Vec<RowPosition>>;
 
 /// Returns the parts of the segment `id`. The same rows always give the same paths.
 pub(crate) fn split(file: &dyn FileReader, id: &str) -> Result<Vec<Part>> {
@@ -88,15 +88,16 @@ pub(crate) fn split(file: &dyn FileReader, id: &str) -> Result<Vec<Part>> {
     let mut unassigned = read_rows(&groups)?;
 
     let mut parts = Vec::new();
-    for (partition, places) in limit(assign_rows(&groups)?, whole.created) {
+    for (partition, positions) in limit(assign_rows(&groups)?, whole.created) {
         let directory = partition.directory();
         // The ID has a random part, so a sender cannot choose names whose hashes collide.
         let suffix = hash_bytes(format!("{id}/{directory}").as_bytes());
         let id = format!("{id}{PART_SEPARATOR}{suffix:016x}");
         let path = format!("{directory}/{id}");
 
-        let info = SegmentInfo { id, ..describe(&whole, &groups, &places)? };
-        let rows = places.iter().filter_map(|place| unassigned[place.group][place.row].take());
+        let info = SegmentInfo { id, ..describe(&whole, &groups, &positions)? };
+        let rows =
+            positions.iter().filter_map(|position| unassigned[position.group][position.row].take());
         let (_, content) = write_rows(info, rows.collect(), Medium::Bucket)?;
         parts.push(Part { path, content });
     }
@@ -127,7 +128,7 @@ fn assign_rows(groups: &[Group<'_>]) -> Result<Partitions> {
                 log: safe_name(logs.get(row)),
                 day: time.div_euclid(DAY_MICROS),
             };
-            partitions.entry(partition).or_default().push(Place { group: index, row });
+            partitions.entry(partition).or_default().push(RowPosition { group: index, row });
         }
     }
     Ok(partitions)
@@ -136,15 +137,15 @@ fn assign_rows(groups: &[Group<'_>]) -> Result<Partitions> {
 /// Keeps the largest partitions that have a usable date, and merges the others of each site.
 fn limit(partitions: Partitions, arrival: Timestamp) -> Partitions {
     let mut by_size = Vec::from_iter(partitions);
-    by_size.sort_by_key(|(_, places)| Reverse(places.len()));
+    by_size.sort_by_key(|(_, positions)| Reverse(positions.len()));
 
     let mut limited = Partitions::new();
-    for (rank, (mut partition, places)) in by_size.into_iter().enumerate() {
+    for (rank, (mut partition, positions)) in by_size.into_iter().enumerate() {
         if rank >= MAX_PARTITIONS || !DAYS.contains(&partition.day) {
             partition.log = MIXED_LOG.to_owned();
             partition.day = arrival.micros().div_euclid(DAY_MICROS);
         }
-        limited.entry(partition).or_default().extend(places);
+        limited.entry(partition).or_default().extend(positions);
     }
     limited
 }
@@ -160,11 +161,15 @@ fn safe_name(name: &[u8]) -> String {
     if matches!(&*safe, "" | "null") { safe + "_" } else { safe }
 }
 
-/// Describes the rows of `whole` at `places`.
-fn describe(whole: &SegmentInfo, groups: &[Group<'_>], places: &[Place]) -> Result<SegmentInfo> {
+/// Describes the rows of `whole` at `positions`.
+fn describe(
+    whole: &SegmentInfo,
+    groups: &[Group<'_>],
+    positions: &[RowPosition],
+) -> Result<SegmentInfo> {
     let mut times: Option<TimeRange> = None;
     let mut sources = BTreeSet::new();
-    for &Place { group, row } in places {
+    for &RowPosition { group, row } in positions {
         let group = &groups[group];
         let time = TimeRange::at(group.time(row)?);
         times = Some(times.map_or(time, |times| times.hull(time)));
@@ -173,7 +178,7 @@ fn describe(whole: &SegmentInfo, groups: &[Group<'_>], places: &[Place]) -> Resu
 
     let keys = sources.into_iter().map(|(site, source)| source_key(site, source));
     let coverage = whole.coverage.of_sources(keys);
-    Ok(SegmentInfo { times, rows: places.len() as u64, coverage, ..whole.clone() })
+    Ok(SegmentInfo { times, rows: positions.len() as u64, coverage, ..whole.clone() })
 }
 
 #[cfg(test)]
