@@ -20,7 +20,7 @@ use vault::signing::{PublicKey, SigningKey};
 
 const AFTER_HELP: &str = "\
 A pack is installed only if its signature is valid, its signer is the one that you name, and its
-tests pass. There is no default index. See docs/guides/packs.md.
+tests pass. There is no default index. See docs/guides/rules.md.
 
 Examples:
   watchfire packs create shop/ --key publisher.key --out site/
