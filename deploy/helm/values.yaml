@@ -1,7 +1,7 @@
 # See docs/operations/kubernetes.md.
 
 image:
-  # Build the image with deploy/image/build, and push it to your registry.
+  # Push the release's image to your registry; see deploy/README.md.
   repository: watchfire
   # Defaults to the chart's appVersion.
   tag: ""

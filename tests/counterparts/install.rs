@@ -25,9 +25,9 @@ fn on_machines(scripts: &[String]) -> String {
         command
     };
     let needed = "ip link add lan type bridge\n\
-        for tool in dpkg-shlibdeps systemd-analyze runuser; do command -v $tool; done";
+        for tool in readelf systemd-analyze runuser; do command -v $tool; done";
     let probe = unshare().args(["sh", "-ec", needed]).output().unwrap();
-    assert!(probe.status.success(), "needs root, iproute2, dpkg-dev and systemd: {probe:?}");
+    assert!(probe.status.success(), "needs root, iproute2, binutils and systemd: {probe:?}");
 
     let temp = tempfile::tempdir().unwrap();
     let (steps, log) = (temp.path().join("steps"), temp.path().join("log"));
