@@ -30,6 +30,7 @@ mod dates;
 mod documents;
 mod help;
 mod networks;
+mod options;
 mod parser_files;
 mod paths;
 mod prompt;
@@ -64,7 +65,6 @@ mod exit {
 /// Detects attacks in security logs and explains which hosts and accounts are involved.
 #[derive(Parser)]
 #[command(name = "watchfire", version, about, max_term_width = 100, after_help = AFTER_HELP)]
-#[command(help_template = help::template(&Command::augment_subcommands(clap::Command::default())))]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -89,15 +89,10 @@ enum LogFormat {
 }
 
 const AFTER_HELP: &str = "\
-Examples:
-  watchfire generate --out sample --campaign scan        generate logs with a labelled attack
-  watchfire detect sample                                report the attack
-  watchfire detect --baseline good/ --report r.html new/ train on known-good logs first
-  watchfire detect --follow /var/log/zeek/conn.log --output findings.ndjson
-  watchfire incidents list                               list the incidents that are not closed
-  watchfire explain 3f2a9c                               explain a finding
-  watchfire label 3f2a9c fp                              mark it as a false positive
-  watchfire forecast --input hourly.csv --horizon 72     forecast the next three days
+A DURATION is a number with a unit: 90s, 15m, 12h, 30d or 2w.
+A TIME is a date (2026-03-01), a time (2026-03-01T14:00:00Z) or, in the past, an age (24h).
+A range starts at --since and ends just before --until. Dates are in UTC.
+--output selects the format of what is printed, and --out names a file or directory to write.
 
 Exit codes: 0 completed, 1 failed, 2 usage error, 3 --fail-on met,
   4 `explain --verify` or `audit verify` failed, 130 interrupted.";
@@ -145,7 +140,8 @@ enum Command {
     Context(commands::context::ContextCommand),
     /// Train a model bundle on known-good logs
     Train(train::Arguments),
-    /// List and inspect model bundles
+    /// Superseded by `bundle inspect`
+    #[command(hide = true)]
     Models(models::Arguments),
     /// Forecast hourly counts from a table, or of findings and events
     Forecast(Box<forecast::Arguments>),
@@ -176,7 +172,7 @@ enum Command {
     /// List and triage findings
     #[command(subcommand, alias = "threats")]
     Findings(Box<findings::FindingsCommand>),
-    /// Roll out a model bundle to a cluster in stages, or roll it back
+    /// Inspect and compare model bundles, and roll them out to a cluster or back
     #[command(subcommand)]
     Bundle(bundle::BundleCommand),
     /// Publish response playbooks to a cluster and activate their versions
@@ -228,6 +224,7 @@ enum Command {
     #[command(subcommand)]
     Privacy(commands::privacy::PrivacyCommand),
     /// Collect evidence for a SOC 2, PCI DSS or GDPR audit, as PDF and CSV
+    #[command(name = "evidence", alias = "report")]
     Report(commands::report::Arguments),
     /// Export a cluster's archive as plain Parquet files
     #[command(subcommand)]
@@ -280,7 +277,7 @@ pub fn execute(arguments: Vec<OsString>) -> ExitCode {
 
 /// Parses the arguments and selects the tenant.
 fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {
-    let matches = Cli::command().try_get_matches_from(arguments)?;
+    let matches = help::match_arguments(Cli::command(), &arguments)?;
     let cli = Cli::from_arg_matches(&matches)?;
     if let Some(tenant) = cli.tenant.clone() {
         if tenant != DEFAULT_TENANT {
@@ -357,7 +354,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Indicators(command) => indicators::run(&command)?,
         Command::Context(command) => commands::context::run(&command)?,
         Command::Train(arguments) => block_on(train::run(arguments))?,
-        Command::Models(arguments) => models::run(arguments)?,
+        Command::Models(arguments) => models::run(&arguments)?,
         Command::Evaluate(command) => evaluate::run(&command)?,
         Command::Forecast(arguments) => forecast::run(&arguments)?,
         Command::Generate(arguments) => generate::run(&arguments)?,
@@ -418,7 +415,7 @@ fn print_man_page() -> Result<()> {
     let command = Cli::command();
     let mut out = stdout();
     clap_mangen::Man::new(command.clone()).render(&mut out)?;
-    for sub in command.get_subcommands() {
+    for sub in command.get_subcommands().filter(|sub| !sub.is_hide_set()) {
         let name = format!("watchfire-{}", sub.get_name());
         clap_mangen::Man::new(sub.clone().name(name)).render(&mut out)?;
     }

@@ -17,7 +17,8 @@ pub struct ClusterArgs {
     #[arg(global = true)]
     pub cluster: PathBuf,
     /// Output format
-    #[arg(long, global = true, value_enum, default_value_t = Output::Text)]
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
+    #[arg(global = true)]
     pub output: Output,
 }
 
@@ -39,7 +40,7 @@ pub enum Output {
 #[derive(Args)]
 pub struct OutputArgs {
     /// Output format
-    #[arg(long, value_enum, default_value_t = Output::Text)]
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     pub output: Output,
 }
 

@@ -8,6 +8,7 @@ mod rows;
 mod snapshot;
 mod triage;
 
+use crate::options::TimeUnit;
 use anyhow::{Result, bail};
 use app::{App, UiCommand};
 use clap::Args;
@@ -43,9 +44,9 @@ pub struct Arguments {
     /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
     cluster: PathBuf,
-    /// Refresh interval in seconds
-    #[arg(long, value_name = "SECONDS", default_value_t = 1)]
-    #[arg(value_parser = clap::value_parser!(u64).range(1..=3_600))]
+    /// Time between refreshes
+    #[arg(long, value_name = "DURATION")]
+    #[arg(default_value = "1s", value_parser = TimeUnit::SECONDS.whole::<u64>(1..=3_600))]
     every: u64,
     /// Record all snapshots to this file
     #[arg(long, value_name = "FILE", conflicts_with = "replay")]

@@ -3,6 +3,7 @@
 //! The control log stores sign-in links, API keys and sessions alike, as tokens of different kinds.
 //! A region scope limits the regions in which a user or a token may make changes.
 
+use crate::options::TimeUnit;
 use crate::prompt::{ClusterArgs, emit};
 use admin::{FoundToken, TokenKind};
 use anyhow::Result;
@@ -26,7 +27,7 @@ only send logs.
 
 Examples:
   watchfire access invite ann --role analyst      create a sign-in link, valid for one day
-  watchfire access key nightly-report --role viewer --days 365
+  watchfire access key nightly-report --role viewer --for 365d
   watchfire access key failover --role chaos-operator --region eu --region us
   watchfire access key paris-vector --role shipper --site paris
   watchfire access list
@@ -82,8 +83,9 @@ pub struct KeyArgs {
     /// node's region]
     #[arg(long, value_name = "SITE")]
     site: Option<String>,
-    /// Days until the key expires
-    #[arg(long, default_value_t = 90, value_parser = clap::value_parser!(u16).range(1..=3650))]
+    /// Lifetime of the key
+    #[arg(long = "for", alias = "days", value_name = "DURATION")]
+    #[arg(default_value = "90d", value_parser = TimeUnit::DAYS.whole::<u16>(1..=3650))]
     days: u16,
     #[command(flatten)]
     common: ClusterArgs,

@@ -45,7 +45,7 @@ pub struct Arguments {
     cluster: PathBuf,
     /// Output format
     // The subcommands have a global argument of another type under the ID `output`.
-    #[arg(id = "format", long = "output", value_name = "OUTPUT")]
+    #[arg(id = "format", long = "output", value_name = "FORMAT")]
     #[arg(value_enum, default_value_t = OutputFormat::Text)]
     output: OutputFormat,
 }

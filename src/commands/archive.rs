@@ -14,7 +14,7 @@ Writes each segment with records in the period once, as an unencrypted Parquet f
 whole, so they may include earlier and later records. The export is audited.
 
 Examples:
-  watchfire archive export --to march --since 2026-03-01 --until 2026-04-01
+  watchfire archive export --out march --since 2026-03-01 --until 2026-04-01
   duckdb -c \"SELECT count(*) FROM 'march/*.parquet'\"
 
 Exit codes: 0 done, 1 failed or incomplete.";
@@ -29,7 +29,7 @@ pub enum ArchiveCommand {
 #[derive(Args)]
 pub struct ExportArgs {
     /// Directory for the files
-    #[arg(long, value_name = "DIR")]
+    #[arg(long = "out", alias = "to", value_name = "DIR")]
     to: PathBuf,
     /// Start of the period: a time, a date or an age such as 7d [default: all records]
     #[arg(long, value_name = "TIME")]

@@ -16,7 +16,7 @@ up with the others. Backups are encrypted like the data directory, and do not co
 key: store a copy of it elsewhere.
 
 Examples:
-  watchfire backup create --config eu-1.toml --to /backup/eu-1
+  watchfire backup create --config eu-1.toml --out /backup/eu-1
   watchfire backup restore --config eu-1.toml --from /backup/eu-1";
 
 #[derive(Subcommand)]
@@ -27,7 +27,7 @@ pub enum BackupCommand {
         #[command(flatten)]
         node: NodeArgs,
         /// Directory to create for the backup
-        #[arg(long, value_name = "DIR")]
+        #[arg(long = "out", alias = "to", value_name = "DIR")]
         to: PathBuf,
     },
     /// Verify a backup and restore it as a node's state

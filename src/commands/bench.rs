@@ -3,6 +3,7 @@
 
 mod jobs;
 
+use crate::options::TimeUnit;
 use crate::{exit, runtime};
 use anyhow::Result;
 use clap::Args;
@@ -33,9 +34,9 @@ pub struct Arguments {
     /// Random seed for the traffic and for training
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Run a soak test instead: overload the pipeline for this many minutes, with some malformed
+    /// Run a soak test instead: overload the pipeline for this long, with some malformed
     /// records. Fails unless every record is counted, backpressure applies and memory stays flat
-    #[arg(long, value_name = "MINUTES", value_parser = parse_minutes)]
+    #[arg(long, value_name = "DURATION", value_parser = parse_soak)]
     soak: Option<Duration>,
     /// Time complete user jobs instead: detection and search in several kinds of logs, sending
     /// logs to a cluster, and searching its archive
@@ -52,8 +53,10 @@ pub struct Arguments {
     /// With --jobs: number of runs of each job
     #[arg(long, default_value = "3", requires = "jobs")]
     rounds: NonZeroU16,
-    /// With --jobs: hours of mixed logs to send; the other inputs are in proportion
-    #[arg(long, default_value_t = 10.0, requires = "jobs")]
+    /// With --jobs: time that the mixed logs span; the other inputs are in proportion
+    #[arg(long = "duration", alias = "hours", value_name = "DURATION")]
+    #[arg(default_value = "10h", value_parser = TimeUnit::HOURS.fractional())]
+    #[arg(requires = "jobs")]
     hours: f64,
     /// With --jobs: also count the instructions of the jobs without a cluster, using valgrind;
     /// takes minutes
@@ -61,11 +64,9 @@ pub struct Arguments {
     instructions: bool,
 }
 
-fn parse_minutes(text: &str) -> Result<Duration, String> {
-    let minutes: f64 = text.parse().map_err(|_| "expected a number of minutes".to_owned())?;
-    if !(0.1..=10_000.0).contains(&minutes) {
-        return Err("must be between 0.1 and 10000".to_owned());
-    }
+fn parse_soak(text: &str) -> Result<Duration> {
+    let minutes = TimeUnit::MINUTES.parse(text)?;
+    anyhow::ensure!((0.1..=10_000.0).contains(&minutes), "must be between 6s and 10000m");
     Ok(Duration::from_secs_f64(minutes * 60.0))
 }
 

@@ -29,7 +29,7 @@ A bundle that clearly performs worse (new false positives, missing scores, laten
 automatically at any stage. Advance the rollout manually or with --auto.
 
 Examples:
-  watchfire train --output office.model last-month/
+  watchfire train --out office.model last-month/
   watchfire bundle register office.model --auto   advance whenever a stage's checks pass
   watchfire bundle list                           show stages, results and each node's bundle
   watchfire bundle compare 2 3 --on yesterday/    compare the incidents of two bundles
@@ -41,6 +41,8 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub enum BundleCommand {
+    /// Describe bundle files, or the bundles in the state directory of `detect`
+    Inspect(super::models::Arguments),
     /// Upload a bundle to the cluster; every node validates it
     Register(RegisterArgs),
     /// Score a sample of events with a bundle on all nodes, without affecting findings
@@ -112,6 +114,7 @@ pub struct CanaryArgs {
 pub async fn run(command: &BundleCommand) -> Result<ExitCode> {
     match command {
         BundleCommand::List(common) => return list(common).await,
+        BundleCommand::Inspect(args) => super::models::run(args)?,
         BundleCommand::Register(args) => register(args).await?,
         BundleCommand::Compare(args) => compare::run(args).await?,
         BundleCommand::Sign(args) => signing::sign(args)?,

@@ -6,6 +6,7 @@
 //!
 //! With `--plan`, nothing is written, and `local.report` prints the plan instead of the result.
 
+use crate::options::TimeUnit;
 use crate::prompt::LocalChangeArgs;
 use anyhow::{Context, Result, bail};
 use bootstrap::{Identity, Role, authority};
@@ -95,9 +96,9 @@ pub struct IssueArgs {
     /// Restrict the operator to this tenant, to which all its logs then belong
     #[arg(long, value_name = "NAME", requires = "operator")]
     tenant: Option<String>,
-    /// Days until the certificate expires
-    #[arg(long, value_name = "DAYS", default_value_t = 90)]
-    #[arg(value_parser = clap::value_parser!(u64).range(1..=3650))]
+    /// Lifetime of the certificate
+    #[arg(long = "for", alias = "days", value_name = "DURATION")]
+    #[arg(default_value = "90d", value_parser = TimeUnit::DAYS.whole::<u64>(1..=3650))]
     days: u64,
     #[command(flatten)]
     folder: CaDirArgs,

@@ -43,9 +43,9 @@ Examples:
   watchfire detect /var/log/zeek --report report.html    write a detailed HTML report
   watchfire detect evtx/ --timeline timeline.csv         list every match in time order
   watchfire detect --baseline last-month/ today.log.gz   train on known-good logs first
-  zcat old/*.gz | watchfire detect --json -              print a summary for scripts
-  watchfire detect --listen 127.0.0.1:5514 --output found.jsonl
-  watchfire detect --follow eve.json --output found.jsonl --fail-on high";
+  zcat old/*.gz | watchfire detect --output json -       print a summary for scripts
+  watchfire detect --listen 127.0.0.1:5514 --out found.jsonl
+  watchfire detect --follow eve.json --out found.jsonl --fail-on high";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -95,7 +95,7 @@ pub struct Arguments {
     /// Write findings as OCSF 1.8 Detection Findings, one JSON object per line; `-` is standard
     /// output
     #[arg(long, value_name = "FILE")]
-    output: Option<PathBuf>,
+    out: Option<PathBuf>,
     /// Write a self-contained HTML report
     #[arg(long, value_name = "FILE")]
     report: Option<PathBuf>,
@@ -109,8 +109,11 @@ pub struct Arguments {
     /// Analyze only the events before this time
     #[arg(long, value_name = "TIME", conflicts_with_all = ["follow", "listen"])]
     until: Option<String>,
-    /// Print the summary as JSON
-    #[arg(long)]
+    /// Format of the summary: text or json
+    #[arg(long, value_name = "FORMAT", default_value = "text")]
+    output: PathBuf,
+    /// Superseded by --output json
+    #[arg(long, hide = true)]
     json: bool,
     /// Exit with code 3 when an incident is at least this severe: low, medium, high or critical
     #[arg(long, value_name = "SEVERITY", value_parser = parse_severity)]
@@ -157,9 +160,26 @@ impl Arguments {
     const fn follows(&self) -> bool {
         self.follow || !self.listen.is_empty()
     }
+
+    fn is_json(&self) -> bool {
+        self.json || self.output == Path::new("json")
+    }
+
+    /// Returns the value of `--output` if it is not a format: the superseded spelling of `--out`.
+    fn output_as_file(&self) -> Option<&Path> {
+        let is_format = matches!(self.output.to_str(), Some("text" | "json"));
+        (!is_format).then_some(self.output.as_path())
+    }
+
+    fn findings_file(&self) -> Option<&Path> {
+        self.out.as_deref().or(self.output_as_file())
+    }
 }
 
 pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
+    let names_two_files = arguments.out.is_some() && arguments.output_as_file().is_some();
+    anyhow::ensure!(!names_two_files, "--output must be text or json");
+
     let follow = arguments.follows();
     let (mut request, only_shipped) = prepare(&arguments)?;
     let timeline = arguments.timeline.as_deref().map(|path| add_timeline(path, &mut request));
@@ -234,7 +254,7 @@ fn prepare(arguments: &Arguments) -> Result<(RunRequest, bool)> {
         options: arguments.dates.options_with(rules.parsers().clone()),
         baseline: baseline.into_iter().map(|input| input.location).collect(),
         bundle: arguments.model.as_deref().map(paths::read_bundle).transpose()?.map(Arc::new),
-        output: arguments.output.clone(),
+        output: arguments.findings_file().map(Path::to_owned),
         period,
         state,
         shards: arguments.shards,
@@ -407,8 +427,8 @@ fn print_summary(
     verbose: bool,
     only_shipped: bool,
 ) -> Result<()> {
-    let findings_use_stdout = arguments.output.as_ref().is_some_and(|path| path.as_os_str() == "-");
-    let text = if arguments.json {
+    let findings_use_stdout = arguments.findings_file().is_some_and(|path| path.as_os_str() == "-");
+    let text = if arguments.is_json() {
         format!("{:#}\n", terminal::json(report))
     } else {
         if !verbose {
@@ -428,7 +448,7 @@ fn print_summary(
         print_styled(&text)?;
     }
 
-    if arguments.json {
+    if arguments.is_json() {
         // The text summary already includes this warning.
         for source in report.sources.iter().filter(|source| source.has_unanalyzed()) {
             let warning = words::unanalyzed(&source.unrecognised, source.counts.events);

@@ -95,11 +95,11 @@ pub struct AddArgs {
     #[arg(long, value_name = "TEXT", required_unless_present = "finding")]
     reason: Option<Text>,
     /// Lifetime in hours, days or weeks: 12h, 30d, 8w
-    #[arg(long = "for", value_name = "TIME", default_value = DEFAULT_LIFETIME,
+    #[arg(long = "for", value_name = "DURATION", default_value = DEFAULT_LIFETIME,
       value_parser = parse_lifetime)]
     length: f64,
     /// Last day, or exact expiry time, in UTC: 2026-03-01 or 2026-03-01T12:00:00Z
-    #[arg(long, value_name = "DATE", value_parser = parse_expiry)]
+    #[arg(long = "expires", alias = "until", value_name = "TIME", value_parser = parse_expiry)]
     until: Option<Timestamp>,
     #[command(flatten)]
     place: ExceptionStoreArgs,

@@ -39,7 +39,7 @@ pub struct Arguments {
     #[command(flatten)]
     backend: BackendArgs,
     /// Output format
-    #[arg(long, value_enum, default_value_t = Output::Text)]
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     output: Output,
 }
 

@@ -32,8 +32,7 @@ Examples:
   watchfire findings list --severity high --open    list open findings by severity
   watchfire findings show 3f2a9c                    show the details of a finding
   watchfire findings set 3f2a9c --status in-progress --assignee ann
-  watchfire findings set 3f2a9c --status closed --classification fp
-  watchfire findings incidents                      group open findings into incidents
+  watchfire label 3f2a9c fp                         mark it as a false positive
   watchfire findings list --state                   list the findings of `watchfire detect`
 
 See `watchfire cluster --help` for the format of the --cluster file.
@@ -47,8 +46,10 @@ pub enum FindingsCommand {
     /// Show all details of a finding
     Show(ShowArgs),
     /// Group open findings into incidents, with recommended actions
+    // Superseded by `incidents list` and `incidents show`.
+    #[command(hide = true)]
     Incidents(IncidentsArgs),
-    /// Set a finding's status, assignee, classification or severity
+    /// Set a finding's status, assignee or severity
     #[command(after_help = SET_HELP)]
     Set(SetArgs),
 }
@@ -58,7 +59,7 @@ Only the given fields change. When the command returns, the change is on one nod
 replicates to the others shortly afterwards. If two changes to a field conflict, the later one wins.
 
 Examples:
-  watchfire findings set 3f2a9c --status closed --classification fp   close a false positive
+  watchfire findings set 3f2a9c --status closed                       close a finding
   watchfire findings set 3f2a9c --unassign --severity none            clear assignee and override";
 
 #[derive(Args)]
@@ -66,7 +67,7 @@ pub struct CommonArgs {
     #[command(flatten)]
     place: FindingStoreArgs,
     /// Output format
-    #[arg(long, value_enum, default_value_t = Output::Text)]
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     output: Output,
 }
 
@@ -194,7 +195,8 @@ pub struct SetArgs {
     #[arg(long)]
     unassign: bool,
     /// Classify the finding as a true or false positive; the models learn from it
-    #[arg(long, value_enum)]
+    // Superseded by `label`.
+    #[arg(long, value_enum, hide = true)]
     classification: Option<ClassificationArg>,
     /// Override the detected severity; `none` removes the override
     #[arg(long, value_name = "LEVEL", value_parser = parse_severity_override)]

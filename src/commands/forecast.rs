@@ -51,7 +51,7 @@ Examples:
   watchfire forecast --findings                          forecast findings and capacity
   watchfire forecast --findings --region eu --class brute_force
   watchfire forecast --input hourly.csv --horizon 72
-  watchfire forecast --input hourly.csv --horizon 48 --output next.csv --report next.html
+  watchfire forecast --input hourly.csv --horizon 48 --out next.csv --report next.html
   watchfire forecast --backtest hourly.csv --horizon 72 --origins 20";
 
 #[derive(clap::Args)]
@@ -75,10 +75,10 @@ pub struct Arguments {
     #[arg(long, default_value = "80,95", value_delimiter = ',', value_name = "PERCENT")]
     levels: Vec<f64>,
     /// Length of a step, such as 15m, 1h or 1d
-    #[arg(long, default_value = "1h", value_name = "TIME")]
+    #[arg(long, default_value = "1h", value_name = "DURATION")]
     step: String,
-    /// Output file for the forecasts; `-` is standard output
-    #[arg(long, value_name = "CSV")]
+    /// CSV file for the forecasts; `-` is standard output
+    #[arg(long = "out", alias = "output", value_name = "FILE")]
     output: Option<PathBuf>,
     /// Write an HTML report with history, forecasts, intervals and past forecasts
     #[arg(long, value_name = "HTML")]

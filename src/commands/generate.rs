@@ -1,5 +1,6 @@
 //! `watchfire generate`: writes reproducible synthetic logs with labelled attack campaigns.
 
+use crate::options::{TimeUnit, parse_time};
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use domain::Timestamp;
@@ -11,8 +12,8 @@ use traffic::services::{self, ServiceTraffic};
 use traffic::writers::{Format, Labelling, Writer, labels};
 use traffic::{Campaign, Label, Scenario, Traffic};
 
-/// Midnight UTC on Monday, 5 January 2026. It is a weekday, so the traffic includes office hours.
-const START: i64 = 1_767_571_200;
+/// A Monday morning, so that the traffic includes office hours.
+const DEFAULT_START: &str = "2026-01-05T08:00:00Z";
 
 /// The format name that stands for all cloud, identity and web logs.
 const ALL_SERVICES: &str = "services";
@@ -20,9 +21,9 @@ const ALL_SERVICES: &str = "services";
 const AFTER_HELP: &str = "\
 Examples:
   watchfire generate --out sample --campaign scan --campaign beacon
-  watchfire generate --out night --hours 4 --labelled --format zeek-json \\
+  watchfire generate --out night --duration 4h --labelled --format zeek-json \\
       --campaign dns-tunnel --campaign 'beacon:period=30s,jitter=0.2,start=2h'
-  watchfire generate --out cloud --users 100 --hours 48 --format services
+  watchfire generate --out cloud --users 100 --duration 48h --format services
   watchfire detect sample";
 
 #[derive(Args)]
@@ -34,12 +35,13 @@ pub struct Arguments {
     /// Random seed: the same seed gives identical output
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Hours of traffic
-    #[arg(long, default_value_t = 10.0)]
+    /// Time that the logs span
+    #[arg(long = "duration", alias = "hours", value_name = "DURATION")]
+    #[arg(default_value = "10h", value_parser = TimeUnit::HOURS.fractional())]
     hours: f64,
-    /// Start time as a Unix timestamp in seconds
-    #[arg(long, default_value_t = START + 8 * 3_600)]
-    start: i64,
+    /// Start of the logs: a date, a time, an age such as 10h, or a Unix time in seconds
+    #[arg(long, value_name = "TIME", default_value = DEFAULT_START)]
+    start: String,
     /// Hosts in the simulated organisation
     #[arg(long, default_value_t = 60)]
     hosts: usize,
@@ -77,7 +79,7 @@ impl Arguments {
             out,
             seed: 1,
             hours: 10.0,
-            start: START + 8 * 3_600,
+            start: DEFAULT_START.to_owned(),
             hosts: 60,
             users: 40,
             rate: None,
@@ -103,9 +105,13 @@ pub fn run(arguments: &Arguments) -> Result<()> {
 }
 
 fn build_scenario(arguments: &Arguments) -> Result<Scenario> {
+    let start = match arguments.start.parse::<i64>() {
+        Ok(unix_secs) => Timestamp::from_micros(unix_secs.saturating_mul(1_000_000)),
+        Err(_) => parse_time(&arguments.start, admin::now()).context("--start")?,
+    };
     let mut scenario = Scenario {
         seed: arguments.seed,
-        start: Timestamp::from_micros(arguments.start * 1_000_000),
+        start,
         duration: arguments.hours * 3_600.0,
         hosts: arguments.hosts,
         users: arguments.users,

@@ -103,7 +103,7 @@ pub struct CommonArgs {
     #[arg(long, value_name = "NAME", conflicts_with = "state")]
     node: Option<String>,
     /// Output format
-    #[arg(long, value_enum, default_value_t = Output::Text)]
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     pub output: Output,
 }
 

@@ -129,7 +129,7 @@ impl ListStoreArgs {
 #[derive(Args)]
 pub struct LookBack {
     /// Also search the cluster's archive for the list, back to a time or an age such as 30d
-    #[arg(long, value_name = "AGE")]
+    #[arg(long, value_name = "TIME")]
     look_back: Option<String>,
 }
 

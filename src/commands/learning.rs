@@ -2,6 +2,7 @@
 
 mod month;
 
+use crate::options::TimeUnit;
 use crate::prompt::{ClusterArgs, emit};
 use admin::RetrainingUpdate;
 use admin::learning_output;
@@ -23,7 +24,7 @@ Examples:
   watchfire learning run                start a cycle now
   watchfire learning inspect            show drift, feature importance and accuracy
   watchfire learning pin                pin the active bundle until `resume`
-  watchfire learning set --hours 168    retrain once a week
+  watchfire learning set --every 1w     retrain once a week
   watchfire learning month              simulate a month, without a cluster";
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -51,8 +52,9 @@ pub enum LearningCommand {
 
 #[derive(Args)]
 pub struct SetArgs {
-    /// Hours between cycles [initially: 24]
-    #[arg(long)]
+    /// Time between cycles [initially: 24h]
+    #[arg(long = "every", alias = "hours", value_name = "DURATION")]
+    #[arg(value_parser = TimeUnit::HOURS.whole::<u32>(0..=u32::MAX))]
     hours: Option<u32>,
     /// Number of new labels that triggers an early cycle [initially: 20]
     #[arg(long)]

@@ -1,5 +1,6 @@
-//! `watchfire models`: lists the model bundles in a state directory, or inspects bundle files.
+//! `watchfire bundle inspect`: describes bundle files, or the bundles in a state directory.
 
+use crate::options::FormatArgs;
 use crate::paths;
 use anyhow::Result;
 use clap::Args;
@@ -16,29 +17,28 @@ pub struct Arguments {
     /// State directory of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
     #[arg(long, value_name = "DIR")]
     state: Option<PathBuf>,
-    /// Print as JSON
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    format: FormatArgs,
 }
 
-pub fn run(arguments: Arguments) -> Result<()> {
+pub fn run(arguments: &Arguments) -> Result<()> {
     let mut all: Vec<Value> = Vec::new();
     for file in &arguments.files {
         all.push(pipeline::recorder::describe(&paths::read_bundle(file)?));
     }
     if arguments.files.is_empty() {
-        let path = paths::state_file(arguments.state);
+        let path = paths::state_file(arguments.state.clone());
         if path.exists() {
             for entry in Store::open(&path)?.view()?.bundles()? {
                 all.push(serde_json::from_str(&entry.metadata)?);
             }
         }
-        if all.is_empty() && !arguments.json {
+        if all.is_empty() && !arguments.format.is_json() {
             println!("no bundles in {}; create one with `watchfire train`", path.display());
         }
     }
 
-    if arguments.json {
+    if arguments.format.is_json() {
         println!("{}", serde_json::to_string_pretty(&all)?);
     } else {
         for bundle in &all {

@@ -110,7 +110,7 @@ pub struct AddArgs {
     query: Option<String>,
     /// Delivery hours, such as "Mon-Fri 08:00-18:00 +01:00"; findings outside them are held until
     /// then
-    #[arg(long, value_name = "HOURS", global = true)]
+    #[arg(long, value_name = "SCHEDULE", global = true)]
     hours: Option<ActiveHours>,
     /// Allow a destination on this machine or in a private network
     #[arg(long, global = true)]

@@ -9,6 +9,7 @@ mod test;
 pub use test::failures;
 
 use crate::backend::BackendArgs;
+use crate::options::FormatArgs;
 use crate::parser_files::{self, ParserArgs};
 use crate::prompt::{print, print_json};
 use anyhow::{Error, Result, bail};
@@ -40,9 +41,8 @@ pub enum ParsersCommand {
     List {
         #[command(flatten)]
         store: BackendArgs,
-        /// Print as JSON
-        #[arg(long)]
-        json: bool,
+        #[command(flatten)]
+        format: FormatArgs,
     },
     /// Print a parser's YAML
     Show {
@@ -76,8 +76,8 @@ pub fn run(command: &ParsersCommand) -> Result<ExitCode> {
     match command {
         ParsersCommand::Test(arguments) => return test::run(arguments),
         ParsersCommand::Explain(arguments) => explain::run(arguments)?,
-        ParsersCommand::List { store, json } => {
-            list(&store.read(PARSERS, |dir| ParserArgs::default().load(dir))?, *json)?;
+        ParsersCommand::List { store, format } => {
+            list(&store.read(PARSERS, |dir| ParserArgs::default().load(dir))?, format.is_json())?;
         }
         ParsersCommand::Show { name, store } => show(name, store)?,
         ParsersCommand::Add { paths, store } => {

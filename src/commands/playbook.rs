@@ -1,6 +1,7 @@
 //! `watchfire playbook`: manages the versioned response playbooks of a cluster.
 
 use crate::commands::respond::{format_plan, parse_variable};
+use crate::options::parse_time;
 use crate::paths;
 use crate::prompt::{ClusterArgs, Output, OutputArgs, emit, emit_field, print_json};
 use admin::{CommitOutcome, Error};
@@ -75,9 +76,12 @@ pub struct ReplayArgs {
     /// A playbook file in JSON, or the name of an active playbook
     #[arg(value_name = "FILE|NAME")]
     playbook: String,
-    /// Number of days to look back
-    #[arg(long, default_value_t = 30)]
-    days: u32,
+    /// Earliest findings: a date, a time or an age, rounded up to whole days before now
+    #[arg(long, value_name = "TIME", default_value = "30d")]
+    since: String,
+    /// Superseded by --since
+    #[arg(long, hide = true, conflicts_with = "since")]
+    days: Option<u32>,
     /// Value of a playbook's external variable that findings do not supply (repeatable)
     #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
@@ -222,7 +226,10 @@ fn format_match(matched: &ReplayMatch) -> String {
 
 async fn replay(args: &ReplayArgs) -> Result<()> {
     let playbook = args.playbook.clone();
-    let days = args.days;
+    let now = admin::now();
+    let age_secs = now.since(parse_time(&args.since, now)?).round();
+    let days = args.days.unwrap_or((age_secs / api::limits::SECS_PER_DAY).ceil() as u32);
+
     // A missing `.json` file is reported as such, instead of being taken for a playbook's name.
     let is_file = Path::new(&playbook).is_file() || playbook.ends_with(".json");
     let document = is_file.then(|| paths::read_text(Path::new(&playbook))).transpose()?;

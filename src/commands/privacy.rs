@@ -39,7 +39,7 @@ NAME is an account without its domain, a mail address, a person, a host or an IP
 as whole words, in any case. The cluster and its audit log record only a digest of it.
 
 Examples:
-  watchfire privacy export alice --to alice.jsonl
+  watchfire privacy export alice --out alice.jsonl
   watchfire privacy erase alice                 show what would be erased
   watchfire privacy erase alice --yes
   watchfire privacy hold bob --reason 'case 2026-17'

@@ -1,6 +1,7 @@
-//! `watchfire report`: evidence for an audit.
+//! `watchfire evidence`: evidence for an audit.
 
 use crate::exit;
+use crate::options::parse_time;
 use crate::prompt::{ClusterArgs, emit};
 use admin::FindingSource;
 use anyhow::Result;
@@ -17,8 +18,8 @@ and the verification of the audit log, and maps each to its controls. The result
 auditor. It does not claim compliance.
 
 Examples:
-  watchfire report --controls soc2 --from 2026-01-01 --to 2026-03-31
-  watchfire report --controls pci --from 90d --out evidence/
+  watchfire evidence --controls soc2 --since 2026-01-01 --until 2026-04-01
+  watchfire evidence --controls pci --since 90d --out evidence/
 
 Exit codes: 0 done, 1 failed or a node is missing from the evidence.";
 
@@ -29,10 +30,13 @@ pub struct Arguments {
     #[arg(long, value_name = "NAME")]
     controls: Framework,
     /// Start of the period: a time, a date or an age [default: 30 days before its end]
+    #[arg(long, alias = "from", value_name = "TIME")]
+    since: Option<String>,
+    /// Time before which the period ends [default: now]
     #[arg(long, value_name = "TIME")]
-    from: Option<String>,
-    /// End of the period; a date is included [default: now]
-    #[arg(long, value_name = "TIME")]
+    until: Option<String>,
+    /// Superseded by --until, but includes the day if it is a date
+    #[arg(long, hide = true, conflicts_with = "until")]
     to: Option<String>,
     /// Directory for the PDF and the CSV file
     #[arg(long, value_name = "DIR", default_value = ".")]
@@ -43,7 +47,13 @@ pub struct Arguments {
 
 pub async fn run(args: &Arguments) -> Result<ExitCode> {
     let now = admin::now();
-    let period = Period::parse(args.from.as_deref(), args.to.as_deref(), now)?;
+    // `Period` includes the day of a date, so `--until` is passed on as an exact time.
+    let end = match &args.until {
+        Some(until) => Some(search::format_time(parse_time(until, now)?)),
+        None => args.to.clone(),
+    };
+    let period = Period::parse(args.since.as_deref(), end.as_deref(), now)?;
+
     let source = FindingSource::connect(&args.common.cluster, None).await?;
     let evidence = compliance::collect(&source, args.controls, period, now).await?;
 

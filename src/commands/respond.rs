@@ -6,6 +6,7 @@
 //! A run that needs a person, such as for an approval, waits on a question. A decision is a
 //! recorded answer. An effect is a change that a run has made elsewhere, such as a blocked address.
 
+use crate::options::TimeUnit;
 use crate::prompt::{ClusterArgs, emit};
 use admin::CommitOutcome;
 use anyhow::{Context, Result};
@@ -28,7 +29,7 @@ Examples:
   watchfire playbook sample block-address > block.json
   watchfire playbook publish block.json && watchfire playbook activate \"block address\" 1
   watchfire respond propose ID                            recommend playbooks for a finding
-  watchfire respond queue --hours 4                       order the responses for four hours
+  watchfire respond queue --analyst-time 4h               order the responses for four hours
   watchfire respond plan \"block address\" --finding ID   preview the actions
   watchfire respond run \"block address\" --finding ID
   watchfire respond list                 list runs and pending approvals
@@ -52,8 +53,9 @@ pub enum RespondCommand {
     },
     /// Order the proposed responses to all open findings for the available analyst hours
     Queue {
-        /// Available analyst hours
-        #[arg(long, default_value_t = 8.0)]
+        /// Working time that the analysts have available
+        #[arg(long = "analyst-time", alias = "hours", value_name = "DURATION")]
+        #[arg(default_value = "8h", value_parser = TimeUnit::HOURS.fractional())]
         hours: f64,
         #[command(flatten)]
         common: ClusterArgs,

@@ -7,6 +7,7 @@ mod sorting;
 
 use crate::backend::LOCAL_CLUSTER;
 use crate::dates::DateArgs;
+use crate::options::TimeUnit;
 use crate::parser_files::ParserArgs;
 use crate::prompt::{print, progress_bar};
 use admin::ClusterClient;
@@ -53,7 +54,7 @@ pub struct Arguments {
     #[arg(long)]
     oldest_first: bool,
     /// Output format [default: summary on a terminal, otherwise text]
-    #[arg(long, value_enum)]
+    #[arg(long, value_enum, value_name = "FORMAT")]
     output: Option<Format>,
     /// List all fields of each event in JSON output
     #[arg(long)]
@@ -79,9 +80,10 @@ pub struct RangeArgs {
     /// Event time before which to stop, or an age [default: unbounded]
     #[arg(long, value_name = "TIME")]
     pub until: Option<String>,
-    /// Seconds after which the cluster returns what it has found so far
-    #[arg(long, value_name = "SECONDS", default_value_t = DEFAULT_TIMEOUT_SECS)]
-    #[arg(value_parser = clap::value_parser!(u64).range(1..=3_600))]
+    /// Time after which the cluster returns what it has found so far
+    #[arg(long, value_name = "DURATION")]
+    #[arg(default_value = format!("{DEFAULT_TIMEOUT_SECS}s"))]
+    #[arg(value_parser = TimeUnit::SECONDS.whole::<u64>(1..=3_600))]
     pub timeout: u64,
 }
 

@@ -2,6 +2,7 @@
 
 use crate::dates::DateArgs;
 use crate::exit;
+use crate::options::TimeUnit;
 use crate::paths::{self, Inputs};
 use crate::prompt::{self, Output};
 use admin::ClusterClient;
@@ -71,8 +72,9 @@ pub struct Arguments {
     /// Send from the beginning; events that the cluster has already analyzed are not counted again
     #[arg(long)]
     again: bool,
-    /// Give up after this many seconds without an acknowledgement; with --follow, only warn
-    #[arg(long, default_value_t = 60, value_name = "SECONDS")]
+    /// Give up after this long without an acknowledgement; with --follow, only warn
+    #[arg(long = "timeout", alias = "patience", value_name = "DURATION")]
+    #[arg(default_value = "60s", value_parser = TimeUnit::SECONDS.whole::<u64>(0..=u64::MAX))]
     patience: u64,
     #[command(flatten)]
     dates: DateArgs,
@@ -84,7 +86,7 @@ pub struct Arguments {
     #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
     cluster: PathBuf,
     /// Output format
-    #[arg(long, value_enum, default_value_t = Output::Text)]
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     output: Output,
     /// Hide the progress bar
     #[arg(long, short)]

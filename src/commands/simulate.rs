@@ -14,6 +14,7 @@ mod real;
 mod single_run;
 
 use crate::exit;
+use crate::options::{FormatArgs, TimeUnit};
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use experiment_runner::{ExperimentInfo, World as Simulated};
@@ -50,9 +51,8 @@ pub enum SimulateCommand {
     Mutants(MutantsArgs),
     /// Check which faults this host supports for real nodes: namespaces, power cuts, clocks
     Probe {
-        /// Print the result as JSON
-        #[arg(long)]
-        json: bool,
+        #[command(flatten)]
+        format: FormatArgs,
     },
     /// List the built-in experiments, or print one
     List {
@@ -84,8 +84,9 @@ pub struct Run {
 
 #[derive(Args)]
 pub struct ExploreArgs {
-    /// Duration in minutes
-    #[arg(long, default_value_t = 10.0)]
+    /// Time to search for
+    #[arg(long = "duration", alias = "minutes", value_name = "DURATION")]
+    #[arg(default_value = "10m", value_parser = TimeUnit::MINUTES.fractional())]
     minutes: f64,
     /// First seed [default: 1]
     #[arg(long, default_value_t = 1, hide_default_value = true)]
@@ -102,9 +103,8 @@ pub struct Output {
     /// Directory for reports, created if it does not exist
     #[arg(long, value_name = "DIR", default_value = "simulate-reports")]
     out: PathBuf,
-    /// Print the result as JSON
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    format: FormatArgs,
     /// Write the trace hash of each seed; the file is identical across runs and builds of one
     /// version
     #[arg(long, value_name = "FILE")]
@@ -128,8 +128,9 @@ impl Output {
 pub struct ReplayArgs {
     /// JSON report written by `run`
     report: PathBuf,
-    /// Stop at this time, such as 41.203s, instead of at the violation
-    #[arg(long, value_name = "TIME", value_parser = parse_time)]
+    /// Stop after this much simulated time, such as 41.203s, instead of at the violation
+    #[arg(long = "stop-after", alias = "until", value_name = "DURATION")]
+    #[arg(value_parser = parse_time)]
     until: Option<u64>,
     /// Step through the events: Enter shows the next one
     #[arg(long)]
@@ -178,7 +179,7 @@ pub fn run(command: &SimulateCommand) -> ExitCode {
         SimulateCommand::Mutants(mutants) => multi_seed::mutants(mutants),
         SimulateCommand::Replay(replay) => single_run::replay(replay),
         SimulateCommand::Shrink(shrink) => single_run::shrink(shrink),
-        SimulateCommand::Probe { json } => real::probe(*json),
+        SimulateCommand::Probe { format } => real::probe(format.is_json()),
         SimulateCommand::List { name } => list(name.as_deref()),
     };
 

@@ -38,7 +38,7 @@ Examples:
   watchfire tail --severity high
   watchfire tail --incidents --query 'chain:* OR relevance>=0.8'
   watchfire notify add export consumer --reader me
-  watchfire tail --consumer export --json >> findings.jsonl";
+  watchfire tail --consumer export --output ndjson >> findings.jsonl";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -68,12 +68,24 @@ pub struct Arguments {
     /// Read this named consumer, and acknowledge each finding once it is printed
     #[arg(long, value_name = "NAME", conflicts_with_all = ["severity", "class", "entity", "query"])]
     consumer: Option<String>,
-    /// Print each finding as one line of JSON
-    #[arg(long)]
+    /// Output format
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = LineFormat::Text)]
+    output: LineFormat,
+    /// Superseded by --output ndjson
+    #[arg(long, hide = true, conflicts_with = "output")]
     json: bool,
     /// Exit after this many findings
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     count: Option<u64>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum LineFormat {
+    /// Human-readable text
+    Text,
+    /// One JSON object per finding
+    #[value(alias = "jsonl", alias = "json")]
+    Ndjson,
 }
 
 impl Arguments {
@@ -249,7 +261,7 @@ impl Tail<'_> {
 
     fn print(&mut self, message: &Value) -> io::Result<()> {
         let data = &message["data"];
-        let line = if self.arguments.json {
+        let line = if self.arguments.json || self.arguments.output == LineFormat::Ndjson {
             data.to_string()
         } else if message["event"] == "incident" {
             incident_line(data)

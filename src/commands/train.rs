@@ -16,7 +16,7 @@ Training needs at least 2,000 benign events. If the files cover a working day, t
 the baselines of hosts and accounts. The same logs and seed give the same file.
 
 Examples:
-  watchfire train --output office.model last-month/
+  watchfire train --out office.model last-month/
   watchfire detect --model office.model today/";
 
 #[derive(Args)]
@@ -26,7 +26,7 @@ pub struct Arguments {
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
     /// Output file for the bundle
-    #[arg(long, value_name = "FILE")]
+    #[arg(long = "out", alias = "output", value_name = "FILE")]
     output: PathBuf,
     /// Training seed: the same logs and seed give an identical bundle
     #[arg(long, default_value_t = 0)]

@@ -55,7 +55,7 @@ pub struct Arguments {
     #[arg(value_parser = clap::value_parser!(u64).range(1..=MAX_NODES as u64))]
     nodes: u64,
     /// Simulated round-trip time between regions, such as 80ms
-    #[arg(long, value_name = "TIME", default_value = "0ms", value_parser = parse_millis)]
+    #[arg(long, value_name = "DURATION", default_value = "0ms", value_parser = parse_millis)]
     wan: u64,
     /// Directory of the cluster
     #[arg(long, value_name = "DIR", default_value = "watchfire-cluster")]

@@ -24,7 +24,8 @@ fn subcommands(help: &str) -> Vec<&str> {
 }
 
 fn describe_command(dir: &Path, path: &[&str], page: &mut String) {
-    let output = watchfire(dir).args(path).arg("-h").env("COLUMNS", "100").output().unwrap();
+    let request: &[&str] = if path.is_empty() { &["help", "--all"] } else { &["-h"] };
+    let output = watchfire(dir).args(path).args(request).env("COLUMNS", "100").output().unwrap();
     assert!(output.status.success(), "{path:?}: {output:?}");
     let help = text(&output.stdout);
     let lines: Vec<&str> = help.lines().map(str::trim_end).collect();

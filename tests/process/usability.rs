@@ -24,7 +24,7 @@ fn threats_is_an_alias_of_findings() {
     let listed = run(dir, "findings list --state");
     assert!(listed.contains(&id), "{listed}");
     assert_eq!(run(dir, "threats list --state"), listed);
-    let help = run(dir, "--help");
+    let help = run(dir, "help --all");
     assert!(help.contains("\n  findings ") && !help.contains("\n  threats "), "{help}");
 }
 

@@ -1,7 +1,7 @@
 //! Measures how long a model bundle takes to reach all nodes of a running cluster, and how long a
 //! poisoned bundle takes to be rolled back.
 //!
-//! `watchfire up --nodes 3 &`, `watchfire train good.log --output good.model`, then `cargo run
+//! `watchfire up --nodes 3 &`, `watchfire train good.log --out good.model`, then `cargo run
 //! --release -p bootstrap --example rollout_times -- watchfire-cluster/operator.toml good.model
 //! more.log`
 //!

@@ -2,6 +2,7 @@
 //! the CA.
 
 use super::{CaDirArgs, NO_AUTHORITY};
+use crate::options::TimeUnit;
 use crate::prompt::{OutputArgs, emit};
 use anyhow::{Context, Result, bail};
 use bootstrap::Identity;
@@ -53,11 +54,12 @@ pub struct Arguments {
     #[arg(long, value_name = "ADDRESS")]
     advertise: Option<String>,
     /// Validity of the token, such as 90s, 15m or 2h; at most one day
-    #[arg(long = "for", value_name = "TIME", default_value = "15m", value_parser = parse_duration)]
+    #[arg(long = "for", value_name = "DURATION", default_value = "15m")]
+    #[arg(value_parser = parse_duration)]
     within: Duration,
-    /// Days until the certificate expires
-    #[arg(long, value_name = "DAYS", default_value_t = 90)]
-    #[arg(value_parser = clap::value_parser!(u64).range(1..=3650))]
+    /// Lifetime of the node's certificate
+    #[arg(long = "certificate-lifetime", alias = "days", value_name = "DURATION")]
+    #[arg(default_value = "90d", value_parser = TimeUnit::DAYS.whole::<u64>(1..=3650))]
     days: u64,
     #[command(flatten)]
     folder: CaDirArgs,

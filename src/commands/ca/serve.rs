@@ -1,6 +1,7 @@
 //! `watchfire ca serve`: renews node certificates. Runs on the machine that holds the CA.
 
 use super::{CaDirArgs, NO_AUTHORITY};
+use crate::options::TimeUnit;
 use crate::prompt::{OutputArgs, emit};
 use admin::RenewalServer;
 use anyhow::{Context, Result};
@@ -30,9 +31,9 @@ pub struct Arguments {
     /// Operator configuration with node addresses [default: operator.toml in the CA directory]
     #[arg(long, value_name = "FILE")]
     cluster: Option<PathBuf>,
-    /// Days until new certificates expire
-    #[arg(long, value_name = "DAYS", default_value_t = 90)]
-    #[arg(value_parser = clap::value_parser!(u64).range(1..=3650))]
+    /// Lifetime of new certificates
+    #[arg(long = "certificate-lifetime", alias = "days", value_name = "DURATION")]
+    #[arg(default_value = "90d", value_parser = TimeUnit::DAYS.whole::<u64>(1..=3650))]
     days: u64,
     #[command(flatten)]
     folder: CaDirArgs,

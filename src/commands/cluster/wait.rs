@@ -16,7 +16,7 @@ delivered their notifications, and advanced each playbook run until it needs a p
 A cluster that keeps receiving logs may never settle.
 
 Examples:
-  watchfire send auth.log && watchfire cluster wait && watchfire findings incidents
+  watchfire send auth.log && watchfire cluster wait && watchfire incidents list
   systemctl restart watchfire && watchfire cluster wait --all --timeout 10m
 
 Exit codes: 0 settled, 1 not settled in time.";
@@ -27,7 +27,7 @@ pub struct WaitArgs {
     #[arg(long)]
     all: bool,
     /// Time after which to give up, such as 30s or 10m
-    #[arg(long, value_name = "TIME", default_value = "2m", value_parser = parse_timeout)]
+    #[arg(long, value_name = "DURATION", default_value = "2m", value_parser = parse_timeout)]
     timeout: Duration,
     #[command(flatten)]
     common: ClusterArgs,

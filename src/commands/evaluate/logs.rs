@@ -31,7 +31,7 @@ up to an hour later. An incident of that severity is false if none of its findin
 campaign. The rules are the built-in ones, and the models learn from the logs as they are read.
 
 Examples:
-  watchfire generate --out week --hours 120 --campaign 'beacon:period=600s,start=50h,duration=8h'
+  watchfire generate --out week --duration 5d --campaign 'beacon:period=600s,start=50h,duration=8h'
   watchfire evaluate logs week --labels week.labels.csv";
 
 /// A combination of detection methods.
@@ -72,7 +72,7 @@ pub struct Args {
     #[command(flatten)]
     parsers: ParserArgs,
     /// Output format
-    #[arg(long, value_enum, default_value_t = Output::Text)]
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     output: Output,
 }
 

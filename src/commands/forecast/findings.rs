@@ -6,6 +6,7 @@
 use super::Arguments;
 use super::output::{print_capacity, print_forecasts};
 use crate::backend::{Backend, BackendArgs, LOCAL_CLUSTER};
+use crate::options::{TimeUnit, parse_time};
 use ::forecast::windows::WindowRule;
 use ::forecast::{Grid, Measure, Outlook, Series};
 use admin::ClusterClient;
@@ -33,9 +34,10 @@ pub struct FindingForecastArgs {
     /// Only events from this source
     #[arg(long, value_name = "NAME", requires = "threats", conflicts_with = "region")]
     source: Option<String>,
-    /// Number of hours to forecast, up to 72
-    #[arg(long, value_name = "N", requires = "threats", default_value_t = 72,
-        value_parser = clap::value_parser!(u8).range(1..=72))]
+    /// Time to forecast, up to 72h
+    #[arg(long = "duration", alias = "hours", value_name = "DURATION")]
+    #[arg(default_value = "72h", value_parser = TimeUnit::HOURS.whole::<u8>(1..=72))]
+    #[arg(requires = "threats")]
     hours: u8,
     /// Use the cluster in this operator configuration [default: ./watchfire-cluster if it
     /// exists, otherwise the local state]
@@ -48,14 +50,18 @@ pub struct FindingForecastArgs {
     /// the default one
     #[arg(long, value_name = "DIR", requires = "threats", conflicts_with = "cluster")]
     state: Option<Option<PathBuf>>,
-    /// Forecast as of this time, such as 2026-03-01T14:00:00Z
+    /// Forecast as of this time, such as 2026-03-01T14:00:00Z, or an age such as 2d
     #[arg(long, value_name = "TIME", requires = "threats")]
     until: Option<String>,
-    /// Analyst minutes per new finding [default: measured from triaged findings]
-    #[arg(long, alias = "minutes-per-threat", value_name = "N", requires = "threats")]
+    /// Analyst time per new finding, such as 15m [default: measured from triaged findings]
+    #[arg(long = "time-per-finding", alias = "minutes-per-finding", value_name = "DURATION")]
+    #[arg(value_parser = TimeUnit::MINUTES.fractional())]
+    #[arg(alias = "minutes-per-threat", requires = "threats")]
     minutes_per_finding: Option<f64>,
-    /// CPU time per event, in microseconds [default: measured by the node]
-    #[arg(long, value_name = "N", requires = "threats")]
+    /// CPU time per event, such as 20us [default: measured by the node]
+    #[arg(long = "cpu-per-event", alias = "core-micros", value_name = "DURATION")]
+    #[arg(value_parser = TimeUnit::MICROS.fractional())]
+    #[arg(requires = "threats")]
     core_micros: Option<f64>,
     /// Target CPU utilization, in percent
     #[arg(long, value_name = "PERCENT", requires = "threats",
@@ -79,7 +85,8 @@ impl FindingForecastArgs {
         let until = self.until.as_deref().map(|text| {
             let invalid =
                 || format!("--until {text}: expected a time such as 2026-03-01T14:00:00Z");
-            table::parse_timestamp(text).map(|time| time.hour()).with_context(invalid)
+            let time = table::parse_timestamp(text).or_else(|| parse_time(text, admin::now()).ok());
+            time.map(|time| time.hour()).with_context(invalid)
         });
         Ok(OutlookQuery {
             region: self.region.clone(),

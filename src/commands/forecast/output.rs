@@ -46,7 +46,7 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
         }
     }
     if series_count > shown.len() {
-        writeln!(out, "... {} more; use --output for all", series_count - shown.len())?;
+        writeln!(out, "... {} more; use --out for all", series_count - shown.len())?;
     }
 
     print_critical_windows(&mut out, results, width)

@@ -4,6 +4,7 @@ use crate::backend::BackendArgs;
 use crate::prompt::print;
 use anyhow::{Result, bail};
 use clap::Args;
+use clap::builder::PossibleValue;
 use incidents::IncidentId;
 use report::timeline_file::TimelineFormat;
 
@@ -14,7 +15,8 @@ pub struct TimelineArgs {
     #[command(flatten)]
     backend: BackendArgs,
     /// Output format
-    #[arg(long, value_parser = ["csv", "jsonl"], default_value = "csv")]
+    #[arg(long, value_name = "FORMAT", default_value = "csv")]
+    #[arg(value_parser = [PossibleValue::new("csv"), PossibleValue::new("ndjson").alias("jsonl")])]
     output: String,
 }
 

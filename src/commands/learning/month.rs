@@ -1,10 +1,11 @@
 //! `watchfire learning month`: simulates a month of traffic and prints the findings and retraining
 //! of each day.
 
+use crate::options::TimeUnit;
 use crate::prompt::{Output, OutputArgs};
 use admin::learning_output;
 use anyhow::{Result, anyhow};
-use clap::{Args, value_parser};
+use clap::Args;
 use detection::calibration::Budget;
 use formatting::{number, plural};
 use learning::schedule::Schedule;
@@ -17,9 +18,10 @@ pub struct MonthArgs {
     /// Random seed for the traffic
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Number of days to simulate
-    #[arg(long, default_value_t = DAYS)]
-    #[arg(value_parser = value_parser!(u32).range(1..=i64::from(DAYS)))]
+    /// Time to simulate
+    #[arg(long = "duration", alias = "days", value_name = "DURATION")]
+    #[arg(default_value = format!("{DAYS}d"))]
+    #[arg(value_parser = TimeUnit::DAYS.whole::<u32>(1..=DAYS))]
     days: u32,
     /// False positive budget: N/day, N/million (events) or N%
     #[arg(long, default_value = "10/million", value_name = "RATE")]
@@ -27,8 +29,10 @@ pub struct MonthArgs {
     /// Give each finding its true label at the end of its day
     #[arg(long)]
     labels: bool,
-    /// Stop retraining after this day, for comparison
-    #[arg(long, default_value_t = DAYS, value_name = "DAY")]
+    /// Stop retraining after this long, for comparison
+    #[arg(long = "retrain-for", alias = "until", value_name = "DURATION")]
+    #[arg(default_value = format!("{DAYS}d"))]
+    #[arg(value_parser = TimeUnit::DAYS.whole::<u32>(0..=u32::MAX))]
     until: u32,
     /// Hyperparameter tuning trials per cycle
     #[arg(long, default_value_t = 0)]

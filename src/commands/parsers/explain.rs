@@ -2,6 +2,7 @@
 
 use crate::backend::BackendArgs;
 use crate::dates::DateArgs;
+use crate::options::FormatArgs;
 use crate::parser_files::ParserArgs;
 use crate::paths;
 use crate::prompt::{print, print_json};
@@ -38,9 +39,8 @@ pub struct Arguments {
     store: BackendArgs,
     #[command(flatten)]
     dates: DateArgs,
-    /// Print as JSON
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    format: FormatArgs,
 }
 
 /// The result of parsing one record.
@@ -70,7 +70,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         outcomes.extend(explain(ByteSource::open(log)?, &options, remaining)?);
     }
 
-    if arguments.json {
+    if arguments.format.is_json() {
         return print_json(&serde_json::to_value(outcomes)?);
     }
     print(&outcomes.iter().map(Outcome::text).collect::<Vec<_>>().join("\n"))

@@ -17,7 +17,7 @@ pub struct ExportArgs {
     #[command(flatten)]
     subject: NameArgs,
     /// New file for the data [default: standard output]
-    #[arg(long, value_name = "FILE")]
+    #[arg(long = "out", alias = "to", value_name = "FILE")]
     to: Option<PathBuf>,
 }
 

@@ -4,6 +4,7 @@
 use super::library::RuleLibrary;
 use crate::backend::BackendArgs;
 use crate::dates::DateArgs;
+use crate::options::FormatArgs;
 use crate::parser_files::ParserArgs;
 use crate::paths;
 use crate::prompt::print_json;
@@ -43,9 +44,8 @@ pub struct Arguments {
     dates: DateArgs,
     #[command(flatten)]
     parsers: ParserArgs,
-    /// Print as JSON
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    format: FormatArgs,
 }
 
 /// Runs all rules over the logs, since a correlation depends on other rules' matches, and reports
@@ -81,7 +81,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     }
 
     let mismatch = summary.mismatch(diagnosis.as_ref());
-    if arguments.json {
+    if arguments.format.is_json() {
         let counts = |(id, title): &(String, String)| {
             let matches = summary.counted.get(id);
             json!({ "id": id, "title": title, "matches": matches })

@@ -2,6 +2,7 @@
 
 use super::library::RuleLibrary;
 use crate::backend::BackendArgs;
+use crate::options::FormatArgs;
 use crate::prompt::print_json;
 use anyhow::Result;
 use clap::Args;
@@ -18,7 +19,7 @@ Examples:
   watchfire rules list --level high          list high and critical rules
   watchfire rules list --technique T1003     filter by technique, including sub-techniques
   watchfire rules list --off                 list disabled rules
-  watchfire rules list kerberoasting --json  search titles and techniques, and print JSON";
+  watchfire rules list kerberoasting         search titles and techniques";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -43,9 +44,8 @@ pub struct Arguments {
     rules: Vec<PathBuf>,
     #[command(flatten)]
     store: BackendArgs,
-    /// Print as JSON
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    format: FormatArgs,
 }
 
 pub fn run(args: &Arguments) -> Result<()> {
@@ -67,7 +67,7 @@ pub fn run(args: &Arguments) -> Result<()> {
     let selected: Vec<RuleInfo<'_>> = library.rules.rules().filter(is_selected).collect();
 
     let version = library.rules.version_without(&library.disabled);
-    if args.json {
+    if args.format.is_json() {
         let rules: Vec<Value> = selected.iter().map(|rule| rule_json(&library, rule)).collect();
         return print_json(&json!({ "version": version.as_str(), "rules": rules }));
     }

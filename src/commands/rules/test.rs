@@ -7,6 +7,7 @@
 
 use super::cases::{self, CaseRecords, Expectation, TestCase, is_case_file};
 use super::junit;
+use crate::options::FormatArgs;
 use crate::parser_files::ParserArgs;
 use crate::prompt::print_json;
 use crate::{exit, paths};
@@ -56,9 +57,8 @@ pub struct Arguments {
     /// Write the results as JUnit XML
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
-    /// Print the results as JSON
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    format: FormatArgs,
 }
 
 pub struct CaseOutcome {
@@ -91,7 +91,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     }
 
     let untested = untested(&suite.rules, &outcomes);
-    if arguments.json {
+    if arguments.format.is_json() {
         print_json(&results_json(&outcomes, &untested))?;
     } else {
         print_results(&outcomes, &untested);

@@ -20,6 +20,7 @@ pub enum Format {
     /// One JSON document, as in the API
     Json,
     /// One JSON object per event or row
+    #[value(alias = "jsonl")]
     Ndjson,
     /// A table with a header
     Csv,

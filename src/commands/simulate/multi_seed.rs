@@ -71,7 +71,7 @@ fn run_in_world(
 
 pub fn explore(arguments: &ExploreArgs) -> Result<RunVerdict> {
     let experiment = exploration(arguments.world)?;
-    let duration = Duration::try_from_secs_f64(arguments.minutes * 60.0).context("--minutes")?;
+    let duration = Duration::try_from_secs_f64(arguments.minutes * 60.0).context("--duration")?;
     let seeds = SeedRange { from: arguments.from, count: u64::MAX - arguments.from };
 
     let stop = AtomicBool::new(false);
@@ -148,7 +148,7 @@ fn run_campaign(
     let verdict = campaign.verdict(experiment);
     if output.beside {
         println!("{}", as_json(experiment, &campaign, verdict, &written));
-    } else if output.json {
+    } else if output.format.is_json() {
         println!("{:#}", as_json(experiment, &campaign, verdict, &written));
     } else {
         print_summary(experiment, &campaign, verdict, &written, started.elapsed());

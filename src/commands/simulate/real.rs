@@ -82,7 +82,7 @@ pub fn run(
         if let Some(dir) = dir {
             retain_unless_passed(dir, run.verdict(), &mut stats)?;
         }
-        if !output.json {
+        if !output.format.is_json() {
             print_run(&run, &stats);
         }
         written.extend(multi_seed::write_one(experiment, &run, None, output)?);
@@ -91,7 +91,7 @@ pub fn run(
 
     campaign.aborted_by = limits.reached_limit();
     let verdict = campaign.verdict(experiment);
-    if output.json {
+    if output.format.is_json() {
         let mut value = multi_seed::as_json(experiment, &campaign, verdict, &written);
         value["seconds"] = json!({
             "set_up": mean(&stats.set_up),

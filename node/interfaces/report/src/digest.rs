@@ -16,5 +16,7 @@ pub fn sentence(new: &NewDevice) -> String {
 /// Describes the number of devices beyond the first `shown`, if there are any.
 pub fn overflow_note(all: &[NewDevice], shown: usize) -> Option<String> {
     let more = all.len().saturating_sub(shown) as u64;
-    (more > 0).then(|| plural(more, "more new device", "more new devices") + " (--json lists them)")
+    (more > 0).then(|| {
+        plural(more, "more new device", "more new devices") + " (--output json lists them)"
+    })
 }

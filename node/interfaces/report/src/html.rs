@@ -223,7 +223,7 @@ fn footer(report: &RunReport) -> Markup {
                     }
                 } @else {
                     li {
-                        code { "--output FILE.jsonl" }
+                        code { "--out FILE.jsonl" }
                         " writes all findings as OCSF, one JSON object per line."
                     }
                 }

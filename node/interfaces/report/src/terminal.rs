@@ -377,8 +377,9 @@ fn next_steps(page: &mut TextPage, report: &RunReport) {
             "Output",
             &format!("{} (OCSF findings, one JSON object per line)", visible(path)),
         ),
-        None => page
-            .note("Output", "add --output FILE.jsonl for OCSF findings, one JSON object per line"),
+        None => {
+            page.note("Output", "add --out FILE.jsonl for OCSF findings, one JSON object per line")
+        }
     }
 }
 

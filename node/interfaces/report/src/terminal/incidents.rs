@@ -50,7 +50,7 @@ pub(super) fn show_run(page: &mut TextPage, report: &RunReport) {
             plural(remaining.len() as u64, "more incident", "more incidents")
         ));
     }
-    page.plain("--json and --report have the details of every incident");
+    page.plain("--output json and --report have the details of every incident");
 }
 
 /// Renders incidents without their timelines, as newline-terminated lines.
