@@ -27,4 +27,3 @@ mod queue;
 mod respond;
 mod shippers;
 mod sites;
-mod tutorial;
