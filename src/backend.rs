@@ -1,7 +1,8 @@
 //! Chooses between a cluster and the local state, in the same way for every command.
 //!
 //! The local state is the directory in which `detect` stores its findings and models. The local
-//! cluster is the one that `watchfire up` runs in `./watchfire-cluster`.
+//! cluster is the one that `watchfire up` runs in `./watchfire-cluster`, or else the server that
+//! `watchfire setup` has installed.
 
 use crate::paths::state_file;
 use admin::{Error, FindingSource};
@@ -12,6 +13,33 @@ use std::path::{Path, PathBuf};
 
 /// The operator configuration that `watchfire up` writes by default.
 pub const LOCAL_CLUSTER: &str = "watchfire-cluster/operator.toml";
+
+/// The directory of [`SERVER_CLUSTER`]. Every user can see it, but only root can enter it.
+pub const ADMIN_DIR: &str = "/etc/watchfire-admin";
+
+/// The operator configuration that `watchfire setup` writes.
+pub const SERVER_CLUSTER: &str = "/etc/watchfire-admin/operator.toml";
+
+/// Returns the operator configuration of the local cluster, which may not exist.
+pub fn default_cluster() -> &'static str {
+    let has_server = !platform::is_simulated() && Path::new(ADMIN_DIR).exists();
+    if has_server && !Path::new(LOCAL_CLUSTER).exists() { SERVER_CLUSTER } else { LOCAL_CLUSTER }
+}
+
+fn local_cluster_name() -> &'static str {
+    match default_cluster() {
+        SERVER_CLUSTER => "the service watchfire@server",
+        _ => "./watchfire-cluster",
+    }
+}
+
+/// Fails with advice if `config` is that of the installed server, and this user cannot read it.
+pub fn check_access(config: &Path) -> Result<()> {
+    if config == Path::new(SERVER_CLUSTER) && config.try_exists().is_err() {
+        bail!("only root can use this machine's server: run the command with `sudo`");
+    }
+    Ok(())
+}
 
 /// The options of a command that works on either a cluster or the local state.
 #[derive(Args, Clone)]
@@ -40,7 +68,7 @@ impl BackendArgs {
     /// local state, so that the IDs printed by `detect` work next to a running cluster.
     pub async fn select(&self, finding: Option<&str>) -> Backend {
         self.try_select(finding).await.unwrap_or_else(|_| {
-            eprintln!("watchfire: cannot reach ./watchfire-cluster; using `detect`'s state");
+            eprintln!("watchfire: cannot reach {}; using `detect`'s state", local_cluster_name());
             Backend::Local(None)
         })
     }
@@ -48,28 +76,30 @@ impl BackendArgs {
     /// Like [`Self::select`], but fails if the local cluster is down. Queries of findings use this,
     /// so that an outage does not look like an absence of findings.
     pub async fn try_select(&self, finding: Option<&str>) -> Result<Backend> {
+        let local = Path::new(default_cluster());
         match (&self.cluster, &self.state) {
             (Some(config), _) => return Ok(Backend::Cluster(config.clone())),
             (_, Some(dir)) => return Ok(Backend::Local(dir.clone())),
             // The local state has no tenants.
             _ if admin::selected_tenant().is_some() => {
-                return Ok(Backend::Cluster(LOCAL_CLUSTER.into()));
+                return Ok(Backend::Cluster(local.into()));
             }
-            _ if !Path::new(LOCAL_CLUSTER).exists() => return Ok(Backend::Local(None)),
+            _ if !local.exists() => return Ok(Backend::Local(None)),
             _ => {}
         }
 
-        let cluster = FindingSource::connect(Path::new(LOCAL_CLUSTER), None).await;
+        let name = local_cluster_name();
+        let cluster = FindingSource::connect(local, None).await;
         let cluster =
-            cluster.context("cannot reach ./watchfire-cluster; start it or use --state")?;
+            cluster.with_context(|| format!("cannot reach {name}; start it or use --state"))?;
         if let Some(Ok(id)) = finding.map(parse_finding_id)
             && state_file(None).exists()
             && let Err(Error::FindingNotFound { .. }) = cluster.get(&id).await
         {
-            eprintln!("watchfire: no such finding in ./watchfire-cluster; using `detect`'s state");
+            eprintln!("watchfire: no such finding in {name}; using `detect`'s state");
             return Ok(Backend::Local(None));
         }
-        Ok(Backend::Cluster(LOCAL_CLUSTER.into()))
+        Ok(Backend::Cluster(local.into()))
     }
 }
 
@@ -83,6 +113,9 @@ impl Backend {
         };
 
         if !path.exists() {
+            if matches!(self, Self::Local(None)) {
+                check_access(Path::new(default_cluster()))?;
+            }
             let path = path.display();
             bail!("no state at {path}: run `watchfire detect` first, or use --state or --cluster");
         }

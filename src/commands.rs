@@ -40,6 +40,7 @@ pub mod risk;
 pub mod rules;
 pub mod search;
 pub mod send;
+pub mod setup;
 #[cfg(feature = "simulate")]
 pub mod simulate;
 pub mod site;

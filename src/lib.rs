@@ -152,6 +152,8 @@ enum Command {
     Evaluate(Box<evaluate::EvaluateCommand>),
     /// Run a local test cluster with nodes in several regions
     Up(up::Arguments),
+    /// Install a permanent server on this machine, with the web console
+    Setup(commands::setup::Arguments),
     /// Run a cluster node
     Node(node::Arguments),
     /// Join a cluster with a token and run the new node
@@ -358,6 +360,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Evaluate(command) => evaluate::run(&command)?,
         Command::Forecast(arguments) => forecast::run(&arguments)?,
         Command::Generate(arguments) => generate::run(&arguments)?,
+        Command::Setup(arguments) => commands::setup::run(&arguments)?,
         Command::Up(arguments) => up::run(&arguments)?,
         Command::Risk(args) => block_on(commands::risk::run(&args))?,
         Command::Incidents(command) => block_on(incidents::run(&command))?,

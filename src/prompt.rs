@@ -13,7 +13,7 @@ use std::path::PathBuf;
 #[derive(Args)]
 pub struct ClusterArgs {
     /// Operator configuration with node addresses and a certificate
-    #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
+    #[arg(long, value_name = "FILE", default_value = crate::backend::default_cluster())]
     #[arg(global = true)]
     pub cluster: PathBuf,
     /// Output format
@@ -24,6 +24,7 @@ pub struct ClusterArgs {
 
 impl ClusterArgs {
     pub fn open(&self) -> Result<ClusterClient> {
+        crate::backend::check_access(&self.cluster)?;
         Ok(ClusterClient::open(&self.cluster)?)
     }
 }

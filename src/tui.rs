@@ -42,7 +42,7 @@ Examples:
 #[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Operator configuration with node addresses and a certificate
-    #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
+    #[arg(long, value_name = "FILE", default_value = crate::backend::default_cluster())]
     cluster: PathBuf,
     /// Time between refreshes
     #[arg(long, value_name = "DURATION")]

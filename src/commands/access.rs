@@ -3,6 +3,7 @@
 //! The control log stores sign-in links, API keys and sessions alike, as tokens of different kinds.
 //! A region scope limits the regions in which a user or a token may make changes.
 
+use crate::backend::SERVER_CLUSTER;
 use crate::options::TimeUnit;
 use crate::prompt::{ClusterArgs, emit};
 use admin::{FoundToken, TokenKind};
@@ -132,6 +133,7 @@ async fn invite(args: &InviteArgs) -> Result<()> {
 
     let url = match &args.url {
         Some(url) => url.trim_end_matches('/').to_owned(),
+        None if args.common.cluster.as_os_str() == SERVER_CLUSTER => super::setup::console_url()?,
         None => {
             let node = cluster.first_reachable().await?.address;
             local_api_url(&node)

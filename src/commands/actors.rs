@@ -41,7 +41,7 @@ pub struct Arguments {
     #[arg(long, value_enum, value_name = "METRIC", conflicts_with = "format")]
     top: Option<TopMetric>,
     /// Operator configuration with node addresses and a certificate
-    #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
+    #[arg(long, value_name = "FILE", default_value = crate::backend::default_cluster())]
     cluster: PathBuf,
     /// Output format
     // The subcommands have a global argument of another type under the ID `output`.

@@ -2,7 +2,7 @@
 
 mod output;
 
-use crate::backend::{Backend, BackendArgs, LOCAL_CLUSTER};
+use crate::backend::{Backend, BackendArgs, default_cluster};
 use crate::prompt::{Output, emit, print, print_json, print_styled, stdout_style};
 use admin::{FindingSource, Gathered, ServedFinding, resolve_assignee};
 use anyhow::Result;
@@ -93,7 +93,7 @@ impl FindingStoreArgs {
     /// opens those of `detect`.
     async fn open(&self, finding: Option<&str>) -> Result<(FindingSource, Backend)> {
         // `--node` without `--cluster` implies the local cluster.
-        let cluster = self.cluster.clone().or(self.node.as_ref().map(|_| LOCAL_CLUSTER.into()));
+        let cluster = self.cluster.clone().or(self.node.as_ref().map(|_| default_cluster().into()));
         let backend =
             BackendArgs { state: self.state.clone(), cluster }.try_select(finding).await?;
         Ok((backend.findings(self.node.as_deref()).await?, backend))

@@ -4,7 +4,7 @@
 mod timeline;
 
 use super::findings::{PAGE_SIZE, StatusArg, check_assignee, page_note, print_warning};
-use crate::backend::{Backend, BackendArgs, LOCAL_CLUSTER};
+use crate::backend::{Backend, BackendArgs, default_cluster};
 use crate::prompt::{Output, emit, emit_field, print, print_json, print_styled, stdout_style};
 use admin::{FindingSource, IncidentSelection, incident_history_json, incident_record_json};
 use anyhow::{Result, bail};
@@ -111,7 +111,7 @@ impl CommonArgs {
     pub async fn open(&self) -> Result<(FindingSource, Backend)> {
         let mut options = self.backend.clone();
         // `--node` without `--cluster` implies the local cluster.
-        options.cluster = options.cluster.or(self.node.as_ref().map(|_| LOCAL_CLUSTER.into()));
+        options.cluster = options.cluster.or(self.node.as_ref().map(|_| default_cluster().into()));
         let backend = options.try_select(None).await?;
         Ok((backend.findings(self.node.as_deref()).await?, backend))
     }

@@ -5,7 +5,7 @@ mod layout;
 pub mod output;
 mod sorting;
 
-use crate::backend::LOCAL_CLUSTER;
+use crate::backend::{check_access, default_cluster};
 use crate::dates::DateArgs;
 use crate::options::TimeUnit;
 use crate::parser_files::ParserArgs;
@@ -119,7 +119,8 @@ pub fn run(arguments: &Arguments) -> Result<()> {
 
     let mut printer = Printer::new(format);
     if arguments.logs.is_empty() {
-        let config = arguments.cluster.as_deref().unwrap_or(Path::new(LOCAL_CLUSTER));
+        let config = arguments.cluster.as_deref().unwrap_or(Path::new(default_cluster()));
+        check_access(config)?;
         let has_cluster = arguments.cluster.is_some() || config.exists();
         ensure!(has_cluster, "there is no ./watchfire-cluster: name log files, or use --cluster");
         let cluster = ClusterClient::open(config)?;

@@ -83,7 +83,7 @@ pub struct Arguments {
     #[arg(long, value_name = "DIR")]
     state: Option<PathBuf>,
     /// Operator configuration with node addresses and a certificate
-    #[arg(long, value_name = "FILE", default_value = crate::backend::LOCAL_CLUSTER)]
+    #[arg(long, value_name = "FILE", default_value = crate::backend::default_cluster())]
     cluster: PathBuf,
     /// Output format
     #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]

@@ -5,7 +5,7 @@
 
 use super::Arguments;
 use super::output::{print_capacity, print_forecasts};
-use crate::backend::{Backend, BackendArgs, LOCAL_CLUSTER};
+use crate::backend::{Backend, BackendArgs, default_cluster};
 use crate::options::{TimeUnit, parse_time};
 use ::forecast::windows::WindowRule;
 use ::forecast::{Grid, Measure, Outlook, Series};
@@ -98,7 +98,7 @@ impl FindingForecastArgs {
 
     /// Fetches the forecasts. Also returns the name of the node or state file that they came from.
     async fn fetch(&self, query: &OutlookQuery) -> Result<(ForecastResponse, String)> {
-        let cluster = self.cluster.clone().or(self.node.as_ref().map(|_| LOCAL_CLUSTER.into()));
+        let cluster = self.cluster.clone().or(self.node.as_ref().map(|_| default_cluster().into()));
         let args = BackendArgs { state: self.state.clone(), cluster };
         match args.try_select(None).await? {
             Backend::Local(dir) => {
