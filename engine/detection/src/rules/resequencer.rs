@@ -21,9 +21,11 @@ pub enum Error {
         sequence: u64,
         /// The total declared by the first part.
         expected: usize,
-        /// The total declared by this part, or the number received.
+        /// The total declared by this part.
         got: usize,
     },
+    #[error("batch {0} already has all of its parts")]
+    ExtraPart(u64),
 }
 
 /// A released batch with its items.
@@ -72,9 +74,11 @@ impl<T> Resequencer<T> {
 
         let new = || PendingBatch { parts, seen: 0, items: Vec::new() };
         let batch = self.waiting.entry(sequence).or_insert_with(new);
-        if batch.parts != parts || batch.seen == parts {
-            let got = parts.max(batch.seen + 1);
-            return Err(Error::PartCount { sequence, expected: batch.parts, got });
+        if batch.parts != parts {
+            return Err(Error::PartCount { sequence, expected: batch.parts, got: parts });
+        }
+        if batch.seen == parts {
+            return Err(Error::ExtraPart(sequence));
         }
         batch.seen += 1;
         batch.items.extend(items);
@@ -181,7 +185,13 @@ mod tests {
         let mut buffer = Resequencer::new(0);
         let mut out = Vec::new();
         buffer.push(3, 2, [(1, 1)], &mut out).unwrap();
-        assert!(matches!(buffer.push(3, 3, [(1, 1)], &mut out), Err(Error::PartCount { .. })));
+        for got in [1, 3] {
+            let error = Error::PartCount { sequence: 3, expected: 2, got };
+            assert_eq!(buffer.push(3, got, [(1, 1)], &mut out), Err(error));
+        }
+
+        buffer.push(3, 2, [(2, 2)], &mut out).unwrap();
+        assert_eq!(buffer.push(3, 2, [(3, 3)], &mut out), Err(Error::ExtraPart(3)));
         assert!(out.is_empty());
     }
 }
