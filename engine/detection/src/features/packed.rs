@@ -6,6 +6,11 @@
 
 const WORD: usize = 8;
 
+/// Returns an upper bound for the packed size of `length` bytes: a mask and all bytes of each word.
+pub const fn max_packed_length(length: usize) -> usize {
+    length.div_ceil(WORD) * (1 + WORD)
+}
+
 /// Appends the packed bytes to `out`.
 pub fn pack(bytes: &[u8], out: &mut Vec<u8>) {
     let mut words = bytes.chunks(WORD).peekable();
@@ -69,6 +74,7 @@ mod tests {
             }
             let mut packed = Vec::new();
             pack(&bytes, &mut packed);
+            prop_assert!(packed.len() <= max_packed_length(bytes.len()));
             let unpacked = unpack(&packed, bytes.len() + WORD).unwrap();
             prop_assert_eq!(&unpacked[..bytes.len()], &bytes[..]);
             prop_assert!(unpacked.len() < bytes.len() + WORD);

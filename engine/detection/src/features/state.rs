@@ -13,7 +13,7 @@ use super::cross_shard::floods::{FloodMeter, WatchedNetwork};
 use super::cross_shard::principals::principal_key;
 use super::cross_shard::{Attempts, DestinationState, FailureReports, LogonHistory, LogonSource};
 use super::habits::Habits;
-use super::packed::{pack, unpack};
+use super::packed::{max_packed_length, pack, unpack};
 use super::population::{HostProfile, Prevalence, SiteHosts};
 use super::sketch::{DistinctSketch, RotatingWindow};
 use super::source_state::{CompactState, PairState, SourceState};
@@ -31,6 +31,10 @@ pub const VERSION: u8 = 1;
 
 /// Maximum size of an unpacked entry. The largest state is about 3,900 bytes.
 const MAX_ENTRY_BYTES: usize = 4_096;
+
+/// Maximum size of a packed entry, including its length. Packing enlarges a state without zeros,
+/// such as a full list of known values.
+pub const MAX_PACKED_ENTRY_BYTES: usize = size_of::<u16>() + max_packed_length(MAX_ENTRY_BYTES);
 
 /// Number of entity groups for state that belongs to a node instead of a shard. Groups use the high
 /// bits of the entity ID, as shards do. If both counts are powers of two, a group lies within one

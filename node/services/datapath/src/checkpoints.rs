@@ -19,6 +19,7 @@ use super::message::CheckpointPart;
 use actors::losses::{Loss, Losses};
 use actors::ports::ThreadMode;
 use coordination::spread::WORKLOADS;
+use detection::features::state::MAX_PACKED_ENTRY_BYTES;
 use domain::lock;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -27,6 +28,11 @@ use store::{Commit, EntityPage, EntityState, EntityStateId, Error, Store};
 use tokio::task::JoinError;
 
 const KEY_PREFIX: &str = "entities/";
+
+const _: () = assert!(
+    MAX_PACKED_ENTRY_BYTES <= MAX_ENTITY_BYTES,
+    "the store must accept the largest entry, such as a full list of known values"
+);
 
 /// The epoch and sequence number of a checkpoint. Greater is newer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
