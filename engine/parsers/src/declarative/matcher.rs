@@ -59,8 +59,8 @@ pub(super) enum Outcome<'t> {
 #[derive(Debug)]
 pub(super) struct Matcher {
     /// A search starts in the first state.
-    states: Vec<State>,
-    moves: Vec<Move>,
+    states: Box<[State]>,
+    moves: Box<[Move]>,
     group_names: Vec<Option<Text>>,
     /// Whether the pattern tells non-ASCII characters apart, as `\w` does. The moves cannot.
     needs_ascii: bool,
@@ -131,6 +131,10 @@ impl Matcher {
     /// has assertions other than `^` and `$`.
     pub(super) fn new(pattern: &str) -> Option<Self> {
         builder::build(pattern)
+    }
+
+    fn table_bytes(&self) -> usize {
+        size_of_val(&*self.states) + size_of_val(&*self.moves)
     }
 
     pub(super) fn group_names(&self) -> &[Option<Text>] {

@@ -119,7 +119,7 @@ impl From<String> for LazyRegex {
 
 impl LazyRegex {
     pub(super) fn compiled_size(&self) -> usize {
-        budgets::patterns::compiled_size(&self.source)
+        budgets::patterns::compiled_size_with_tables(&self.source)
     }
 
     pub(super) fn get(&self) -> Result<&Regex, &regex::Error> {

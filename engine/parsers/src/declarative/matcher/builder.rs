@@ -73,12 +73,13 @@ pub(super) fn build(pattern: &str) -> Option<Matcher> {
     }
 
     let names = nfa.group_info().pattern_names(PatternID::ZERO);
-    Some(Matcher {
-        states,
-        moves: builder.moves,
+    let matcher = Matcher {
+        states: states.into(),
+        moves: builder.moves.into(),
         group_names: names.map(|name| name.map(Text::from)).collect(),
         needs_ascii: !is_uniform_outside_ascii(&syntax),
-    })
+    };
+    (matcher.table_bytes() <= budgets::patterns::table_budget(&syntax)).then_some(matcher)
 }
 
 /// Returns whether each part of a pattern accepts either all non-ASCII characters or none.

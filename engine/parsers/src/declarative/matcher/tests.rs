@@ -79,3 +79,11 @@ fn unsupported_pattern_has_no_matcher() {
         assert!(Matcher::new(pattern).is_none(), "{pattern}");
     }
 }
+
+#[test]
+fn estimated_size_includes_the_tables() {
+    for pattern in ["^(a{500})", "^([a-z]+) ([0-9]{20})$"] {
+        let tables = Matcher::new(pattern).unwrap().table_bytes();
+        assert!(LazyRegex::from(pattern.to_owned()).compiled_size() > tables, "{pattern}");
+    }
+}
