@@ -36,6 +36,11 @@ impl Coverage {
         Self(sources.filter_map(|source| Some((source, self.0.get(&source)?.clone()))).collect())
     }
 
+    /// Returns the ranges that `other` lacks.
+    pub fn without(&self, other: &Self) -> Self {
+        other.of_sources(self.0.keys().copied()).claim(self)
+    }
+
     /// Adds `start..end` and returns the parts that were missing.
     pub fn insert(&mut self, source: u64, start: u64, end: u64) -> Vec<(u64, u64)> {
         if start >= end {

@@ -63,35 +63,30 @@ pub(crate) fn assign(listed: Vec<(&str, Vec<SegmentInfo>)>) -> BTreeMap<String, 
     for (node, segments) in listed {
         copies.extend(segments.into_iter().map(|info| (node, info)));
     }
-    // Whole segments go first. Parts that were restored from a bucket may lack some of the rows in
-    // their ranges, and claim those ranges together with the other parts of their segment.
+    // Whole segments go first. A part that was restored from a bucket has only those rows of its
+    // ranges that belong to its partition, so it claims nothing from the parts of other partitions.
     let is_part = |info: &SegmentInfo| info.whole_id().is_some();
     copies
         .sort_by_cached_key(|(node, info)| (is_part(info), info.id.clone(), *node != info.origin));
-    copies.dedup_by(|(_, next), (_, first)| is_part(first) && first.id == next.id);
-    let claimants = copies
-        .chunk_by(|(_, first), (_, next)| is_part(first) && first.whole_id() == next.whole_id());
 
     let mut covered = Coverage::default();
+    let mut by_partition = BTreeMap::<&str, Coverage>::new();
     let mut tasks = BTreeMap::<String, Vec<Task>>::new();
-    for files in claimants {
+    for (node, info) in &copies {
         if is_live(Mutant::CopiesCountTwice) {
             covered = Coverage::default();
         }
-        let mut held = Coverage::default();
-        for (_, info) in files {
-            held.claim(&info.coverage);
-        }
-        let own = covered.claim(&held);
+        let own = match info.partition_id() {
+            Some(id) => by_partition.entry(id).or_default().claim(&info.coverage.without(&covered)),
+            None => covered.claim(&info.coverage),
+        };
+        let Some(times) = info.times.filter(|_| !own.is_empty()) else { continue };
 
-        for (node, info) in files {
-            let Some(times) = info.times.filter(|_| !own.is_empty()) else { continue };
-            // Restrict the scan to the claimed ranges if another segment has claimed some. A
-            // journal is always restricted, because it may have grown by the time of the scan.
-            let only = (!info.is_sealed || own != held).then(|| own.clone());
-            let task = Task { id: info.id.clone(), times, rows: info.rows, only };
-            tasks.entry((*node).to_owned()).or_default().push(task);
-        }
+        // Restrict the scan to the claimed ranges if another segment has claimed some. A journal is
+        // always restricted, because it may have grown by the time of the scan.
+        let only = (!info.is_sealed || own != info.coverage).then_some(own);
+        let task = Task { id: info.id.clone(), times, rows: info.rows, only };
+        tasks.entry((*node).to_owned()).or_default().push(task);
     }
     tasks
 }

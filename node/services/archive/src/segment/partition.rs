@@ -3,14 +3,14 @@
 //! The rows of one *partition* form a *part*, which is a segment of its own. Its ID is that of the
 //! whole segment with a suffix. A source may interleave its logs record by record, so exact byte
 //! ranges could take more room than the rows. A part therefore lists all ranges that the whole
-//! segment has of its sources, and a search lets the parts of a segment claim them together.
+//! segment has of its sources, and a search lets it claim them only within its partition, which
+//! the suffix identifies.
 
 use super::read::{self, Group, Result};
 use super::reparse::{KeyedRow, write_rows};
 use super::{Medium, SITE, SOURCE, SegmentInfo, filter};
 use crate::frame::Version;
 use domain::Timestamp;
-use domain::entity::hash_bytes;
 use parquet::file::reader::FileReader;
 use search::{TimeRange, format_time, source_key};
 use std::cmp::Reverse;
@@ -36,10 +36,18 @@ const LOG_KEY: usize = 1;
 
 const PART_SEPARATOR: &str = "-part-";
 
+/// The length of a partition's ID, at which a sender cannot find names whose IDs collide.
+const PARTITION_ID_BYTES: usize = 16;
+
 impl SegmentInfo {
     /// Returns the ID of the whole segment, if this is one of its parts.
     pub(crate) fn whole_id(&self) -> Option<&str> {
         self.id.split_once(PART_SEPARATOR).map(|(whole, _)| whole)
+    }
+
+    /// Returns the ID of the partition, if this is a part.
+    pub(crate) fn partition_id(&self) -> Option<&str> {
+        self.id.split_once(PART_SEPARATOR).map(|(_, partition)| partition)
     }
 
     /// Returns whether the segment may be split. One of version 1 may already be in the bucket as
@@ -64,6 +72,14 @@ struct Partition {
 }
 
 impl Partition {
+    /// Returns an ID that is the same in all segments. Mixed partitions are the exception, because
+    /// each segment merges other logs and days into its own.
+    fn id(&self, segment: &str) -> String {
+        let scope = if self.log == MIXED_LOG { segment } else { "" };
+        let hash = blake3::hash(format!("{scope}/{}", self.directory()).as_bytes());
+        formatting::hex(&hash.as_bytes()[..PARTITION_ID_BYTES])
+    }
+
     fn directory(&self) -> String {
         let midnight = format_time(Timestamp::from_micros(self.day * DAY_MICROS));
         let date = midnight.trim_end_matches("T00:00:00Z");
@@ -89,11 +105,8 @@ pub(crate) fn split(file: &dyn FileReader, id: &str) -> Result<Vec<Part>> {
 
     let mut parts = Vec::new();
     for (partition, positions) in limit(assign_rows(&groups)?, whole.created) {
-        let directory = partition.directory();
-        // The ID has a random part, so a sender cannot choose names whose hashes collide.
-        let suffix = hash_bytes(format!("{id}/{directory}").as_bytes());
-        let id = format!("{id}{PART_SEPARATOR}{suffix:016x}");
-        let path = format!("{directory}/{id}");
+        let id = format!("{id}{PART_SEPARATOR}{}", partition.id(id));
+        let path = format!("{}/{id}", partition.directory());
 
         let info = SegmentInfo { id, ..describe(&whole, &groups, &positions)? };
         let rows =
