@@ -13,6 +13,7 @@ use crate::behavior::{Behavior, Context, Handled};
 use crate::losses::{Loss, Losses};
 use crate::mailbox::Inbox;
 use crate::ports::{Buggify, Error};
+use detection::bundle::Bundle;
 use detection::detector::RowScore;
 use detection::features::state::StateEntry;
 use detection::processor::{FinalizedBatch, VerdictProcessor};
@@ -178,7 +179,7 @@ impl WindowStage {
             for (index, candidate) in candidates.iter().enumerate() {
                 let scores = results.each_ref().map(|votes| score_at(votes, index));
                 if let Some(alert) = self.monitor.decide(&batch, candidate, scores) {
-                    self.store_models(candidate).await?;
+                    self.store_models(&candidate.models.bundle).await?;
                     processor.add_window_alert(&batch, alert, finalized);
                 } else if let Some(signal) = self.monitor.weak_signal(&batch, candidate, scores) {
                     // The scores fell just short of the threshold for an alert.
@@ -255,15 +256,15 @@ impl WindowStage {
     }
 
     /// Stores an alert's models before the alert itself, so that it can always be verified.
-    async fn store_models(&mut self, candidate: &Candidate) -> Result<(), Error> {
+    async fn store_models(&mut self, bundle: &Arc<Bundle>) -> Result<(), Error> {
         let Some(store) = &self.deps.config.store else { return Ok(()) };
-        let bundle = &candidate.models.bundle;
         if self.stored == bundle.id() {
             return Ok(());
         }
 
+        store.save(Arc::clone(bundle)).await?;
         self.stored = bundle.id();
-        store.save(Arc::clone(bundle)).await
+        Ok(())
     }
 
     /// Adds the growth of the monitor's counters since the last call to the node's loss counters.
@@ -275,5 +276,37 @@ impl WindowStage {
         losses.record(Loss::WindowEventSkipped, now.skipped.saturating_sub(before.skipped));
         losses.record(Loss::WindowUnscored, now.undecided - before.undecided);
         losses.record(Loss::EntityStateEvicted, now.dropped - before.dropped);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::detection::provider::FixedValue;
+    use crate::ports::BoxFuture;
+
+    struct FullDisk;
+
+    impl BundleStore for FullDisk {
+        fn save(&self, _: Arc<Bundle>) -> BoxFuture<'_, Result<(), Error>> {
+            Box::pin(async { Err(Error::Storage("the disk is full".into())) })
+        }
+    }
+
+    #[tokio::test]
+    async fn models_do_not_count_as_stored_after_a_failed_save() {
+        let mut stage = WindowStage::new(WindowDeps {
+            config: WindowConfig { store: Some(Arc::new(FullDisk)), ..WindowConfig::default() },
+            voters: Default::default(),
+            models: ModelHost::new(None),
+            disabled: Arc::new(FixedValue(Arc::new(BTreeSet::new()))),
+            losses: Losses::default(),
+            memory: MemoryBudget::default(),
+        });
+        let bundle = Arc::new(Bundle::new(1, 1, "nothing", Default::default()).unwrap());
+
+        for attempt in 1..=2 {
+            assert!(stage.store_models(&bundle).await.is_err(), "attempt {attempt}");
+        }
     }
 }
