@@ -3,6 +3,7 @@
 //! Chunks are not aligned to lines. All valid data before an error is returned before the error.
 
 use super::fingerprint::{END_BYTES, Fingerprint};
+use std::cell::Cell;
 use std::fmt;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom};
@@ -13,6 +14,12 @@ use unpacking::{CorruptInput, Error as Refusal, Packing, Source, Unpacked};
 
 /// The read size: large enough to amortize system calls, and small enough to stay in the L2 cache.
 pub const CHUNK_BYTES: usize = 128 << 10;
+
+thread_local! {
+    /// The buffer for reads, which must be initialized. Reusing it makes a read cost only as much
+    /// as it returns. It belongs to the thread, because thousands of files may be followed at once.
+    static READ_BUFFER: Cell<Option<Vec<u8>>> = const { Cell::new(None) };
+}
 
 /// The location of an input.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -207,15 +214,18 @@ pub(crate) fn append_chunk(
     out: &mut Vec<u8>,
     mut read: impl FnMut(&mut [u8]) -> io::Result<usize>,
 ) -> io::Result<usize> {
-    let before = out.len();
-    out.resize(before + CHUNK_BYTES, 0);
+    let mut buffer = READ_BUFFER.take().unwrap_or_else(|| vec![0; CHUNK_BYTES]);
     let read = loop {
-        match read(&mut out[before..]) {
+        match read(&mut buffer) {
             Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
             other => break other,
         }
     };
-    out.truncate(before + *read.as_ref().unwrap_or(&0));
+
+    if let Ok(length) = read {
+        out.extend_from_slice(&buffer[..length]);
+    }
+    READ_BUFFER.set(Some(buffer));
     read
 }
 
@@ -354,5 +364,6 @@ mod tests {
         let mut out = Vec::new();
         assert_eq!(s.read_chunk(&mut out).unwrap(), 15);
         assert_eq!(out, b"one whole line\n");
+        assert!(out.capacity() < CHUNK_BYTES, "a short read must not initialize a whole chunk");
     }
 }
