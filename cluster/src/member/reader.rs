@@ -1,9 +1,10 @@
 //! A weak handle to a member, for the rest of the process. It does not block shutdown.
 
-use super::Inner;
+use super::recovery::wait_applied;
+use super::{COMMIT_TIMEOUT, Inner};
 use crate::BoxFuture;
 use crate::consensus::Error;
-use crate::control::NodeStatus;
+use crate::control::{self, ControlRequest, ControlResponse, NodeStatus};
 use crate::coordinator;
 use crate::transport::ServerStats;
 use coordination::control_log::access::{AuthenticatedCaller, TokenId};
@@ -23,6 +24,14 @@ impl ControlLogReader {
     pub fn read<R>(&self, f: impl FnOnce(&ControlLog) -> R) -> Option<R> {
         let inner = self.0.upgrade()?;
         inner.consensus.with_log(|whole| whole.of_tenant(inner.tenant.as_deref()).map(f))
+    }
+
+    /// Like [`Self::read`], but sees every command that was committed before the call. Also returns
+    /// `None` if no quorum confirms that in time.
+    pub async fn read_committed<R>(&self, f: impl FnOnce(&ControlLog) -> R) -> Option<R> {
+        let inner = self.0.upgrade()?;
+        let index = inner.committed_index().await?;
+        if wait_applied(&inner, index).await { self.read(f) } else { None }
     }
 
     /// Authenticates a session or API key for this tenant; see [`ControlLog::authenticate_in`].
@@ -161,5 +170,23 @@ impl ControlLogReader {
                 inner.audit(actor, change, outcome).await;
             }
         })
+    }
+}
+
+impl Inner {
+    /// Returns the leader's applied index, once a quorum has confirmed that it still leads.
+    async fn committed_index(&self) -> Option<u64> {
+        let leader = match self.consensus.read_linearizable(COMMIT_TIMEOUT, |_| ()).await {
+            Ok((applied, ())) => return Some(applied),
+            Err(Error::NotLeader { leader, address }) => self.current_address(leader, address?),
+            Err(_) => return None,
+        };
+
+        // Leaders of all releases answer this request with their index.
+        let request = ControlRequest::Flags { linearizable: true };
+        match control::call(&self.cluster_transport, &leader, &request, COMMIT_TIMEOUT).await {
+            Ok(ControlResponse::Flags { applied, .. }) => Some(applied),
+            _ => None,
+        }
     }
 }

@@ -114,7 +114,7 @@ pub(super) async fn catch_up(inner: &Inner) {
 }
 
 /// Waits for `index` to be applied, with a timeout because that entry may be truncated instead.
-async fn wait_applied(inner: &Inner, index: u64) -> bool {
+pub(super) async fn wait_applied(inner: &Inner, index: u64) -> bool {
     let mut applied = inner.consensus.changes();
     let reached = applied.wait_for(|applied| *applied >= index);
     timeout(COMMIT_TIMEOUT, reached).await.is_ok_and(|result| result.is_ok())

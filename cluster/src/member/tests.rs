@@ -66,6 +66,33 @@ async fn cluster_forms_and_survives_leader_restart() {
     assert_eq!(eu.status().incarnation, 2);
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn committed_read_is_current_or_fails() {
+    let world = World::new();
+    let eu = world.node("eu-1", 1, 1, &[]).await;
+    timeout(TIMEOUT, eu.wait_admitted()).await.unwrap();
+    let us = world.join("us-1", "eu-1").await;
+    let ap = world.join("ap-1", "eu-1").await;
+    until("three voters", || eu.status().voters.len() == 3).await;
+    world.partitions.isolate(&["ap-1"]);
+    assert_eq!(eu.propose(flag("new")).await.unwrap(), CommandReply::Done);
+
+    let has_flag = |log: &ControlLog| log.settings().flags().contains_key("new");
+    for member in [&us, &eu] {
+        // An election may interrupt a read.
+        let read = async {
+            loop {
+                match member.reader().read_committed(has_flag).await {
+                    Some(is_set) => break is_set,
+                    None => tokio::time::sleep(Duration::from_millis(50)).await,
+                }
+            }
+        };
+        assert!(timeout(TIMEOUT, read).await.unwrap());
+    }
+    assert_eq!(ap.reader().read_committed(has_flag).await, None);
+}
+
 /// An unreachable voter would weaken every quorum.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unreachable_node_is_not_admitted() {

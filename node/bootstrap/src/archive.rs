@@ -35,6 +35,16 @@ pub(super) fn open(
         let log = log.clone();
         move || log.supports(Feature::FieldColumns)
     };
+    let committed_erasures = {
+        let log = log.clone();
+        move || -> BoxFuture<'static, Option<u64>> {
+            let log = log.clone();
+            Box::pin(async move {
+                let privacy = log.read_committed(|log| log.privacy().clone()).await?;
+                Some(privacy.filter().digest())
+            })
+        }
+    };
 
     let mut settings = config.archive.clone();
     let max_seal_mb = config.memory_budget().scale(::archive::MAX_SEAL_MB as usize);
@@ -50,6 +60,7 @@ pub(super) fn open(
         members: Box::new(move || log.read(members).unwrap_or_default()),
         has_left: Box::new(has_left),
         supports_field_columns: Box::new(supports_field_columns),
+        committed_erasures: Box::new(committed_erasures),
         transport: Arc::clone(&running.transport),
         view: Arc::clone(view),
         rules: Arc::clone(&pipeline.rules),

@@ -38,6 +38,7 @@ pub use config::{ArchiveConfig, ArchiveConfigError, BucketConfig, MAX_SEAL_MB};
 pub use frame::{PositionedBatch, Received};
 pub use maintenance::{AnalysisError, Analyzer};
 pub use personal::ErasureSample;
+pub use upload::{CommittedErasures, Object, split_export};
 
 use actors::detection::provider::ValueProvider;
 use actors::losses::Losses;
@@ -97,6 +98,7 @@ pub struct ArchiveDeps {
     pub has_left: Box<dyn Fn(u64) -> bool + Send + Sync>,
     /// Returns whether all members can read frames and segments of version 2.
     pub supports_field_columns: Box<dyn Fn() -> bool + Send + Sync>,
+    pub committed_erasures: CommittedErasures,
     pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,
     pub rules: Arc<dyn ValueProvider<RuleSet>>,

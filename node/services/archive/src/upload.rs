@@ -5,11 +5,15 @@
 //! failure or a crash replaces the same objects.
 //!
 //! An encrypted segment stays *whole*, outside the partitions: it would make the queries of SQL
-//! engines fail, and the keys of its parts would reveal their sites and logs.
+//! engines fail, and the keys of its parts would reveal their sites and logs. An export can be
+//! split into the same layout instead.
 //!
 //! After an erasure or a new parser has rewritten a segment, each holder asks the bucket which of
 //! its objects exist, and replaces them in the same form. A node may neither read nor delete
 //! objects, so a part that has no rows left is replaced with an empty one.
+//!
+//! A node that was down or cut off may not know of an erasure, so an [`ErasureFence`] guards all
+//! writes. If one is committed during a write, the node's own rewrite replaces the object again.
 
 use crate::adapters::bucket::{Bucket, BucketError, Destination, Sizes};
 use crate::adapters::files::SEGMENT;
@@ -17,9 +21,12 @@ use crate::catalog::Catalog;
 use crate::inventory::Inventory;
 use crate::segment::SegmentInfo;
 use crate::segment::partition::{self, Part};
-use crate::{Archive, Member};
+use crate::{Archive, Error, Member};
+use bytes::Bytes;
+use cluster::BoxFuture;
 use coordination::control_log::tenants::DEFAULT_TENANT;
 use futures_util::future::join_all;
+use parquet::file::reader::SerializedFileReader;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -38,10 +45,65 @@ fn reason(error: impl ToString) -> String {
     error.to_string()
 }
 
-pub(crate) struct Object {
+/// Returns the digest of all erasures that were committed before the call, or `None` if no quorum
+/// confirms it.
+pub type CommittedErasures = Box<dyn Fn() -> BoxFuture<'static, Option<u64>> + Send + Sync>;
+
+/// The reason why a segment was not uploaded. Other segments would meet all but the first too.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum Failure {
+    #[error("{0}")]
+    Segment(String),
+    #[error(transparent)]
+    Bucket(#[from] BucketError),
+    #[error("uploads wait until this node reaches a quorum, because it may have missed an erasure")]
+    NoQuorum,
+    #[error("uploads wait until this node has applied the latest erasure")]
+    NewErasure,
+}
+
+/// A check that the objects of an upload reflect all erasures of the cluster.
+pub(crate) struct ErasureFence<'a> {
+    /// The digest of the erasures that the node knew before it selected the segment.
+    pub known: u64,
+    pub committed: &'a CommittedErasures,
+}
+
+impl ErasureFence<'_> {
+    async fn check(&self) -> Result<(), Failure> {
+        let committed = (self.committed)().await.ok_or(Failure::NoQuorum)?;
+        if committed == self.known { Ok(()) } else { Err(Failure::NewErasure) }
+    }
+}
+
+/// A file in the bucket's layout.
+pub struct Object {
     /// The key below the configured prefix.
     pub key: String,
     pub content: Vec<u8>,
+}
+
+fn tenant_directory(tenant: Option<&str>) -> String {
+    format!("events/tenant={}", tenant.unwrap_or(DEFAULT_TENANT))
+}
+
+fn part_key(tenant: Option<&str>, path: &str) -> String {
+    format!("{}/{path}.{SEGMENT}", tenant_directory(tenant))
+}
+
+/// Splits the exported segment `id` into the parts that a bucket would hold. Blocks.
+pub fn split_export(
+    id: &str,
+    content: Vec<u8>,
+    tenant: Option<&str>,
+) -> Result<Vec<Object>, Error> {
+    let parts = SerializedFileReader::new(Bytes::from(content))
+        .map_err(reason)
+        .and_then(|file| partition::split(&file, id))
+        .map_err(|reason| Error::Segment { reason })?;
+
+    let to_object = |Part { path, content }| Object { key: part_key(tenant, &path), content };
+    Ok(parts.into_iter().map(to_object).collect())
 }
 
 /// The order of the writes. A row that moves reaches its new part before it leaves the old one.
@@ -71,12 +133,8 @@ impl Upload {
         Ok(Self { info, tenant: tenant.map(str::to_owned), outdated })
     }
 
-    fn partitions(&self) -> String {
-        format!("events/tenant={}", self.tenant.as_deref().unwrap_or(DEFAULT_TENANT))
-    }
-
     fn part_key(&self, path: &str) -> String {
-        format!("{}/{path}.{SEGMENT}", self.partitions())
+        part_key(self.tenant.as_deref(), path)
     }
 
     fn whole_key(&self) -> String {
@@ -99,7 +157,7 @@ impl Upload {
             let start = match self.outdated.iter().find(|path| path.ends_with(id)) {
                 Some(path) => self.part_key(path),
                 // The rows of a mixed or reparsed part do not reveal its partition.
-                None => format!("{}/site=", self.partitions()),
+                None => format!("{}/site=", tenant_directory(self.tenant.as_deref())),
             };
             return bucket.find(&start, &format!("/{id}.{SEGMENT}")).await;
         }
@@ -159,9 +217,14 @@ impl Upload {
 }
 
 /// Writes one stage after another, and stops at a failure.
-pub(crate) async fn send(bucket: &impl Destination, stages: Stages) -> Result<(), BucketError> {
+pub(crate) async fn send(
+    bucket: &impl Destination,
+    stages: Stages,
+    fence: &ErasureFence<'_>,
+) -> Result<(), Failure> {
     for stage in stages.into_values() {
         for objects in stage.chunks(CONCURRENT_REQUESTS) {
+            fence.check().await?;
             // All requests are awaited, because an abandoned one could overwrite a later upload.
             for result in join_all(objects.iter().map(|object| put(bucket, object))).await {
                 result?;
@@ -199,12 +262,6 @@ pub(crate) fn is_left_to_holders(
     Ok(false)
 }
 
-enum Failure {
-    Segment(String),
-    /// A failure that the other segments would meet too.
-    Bucket(BucketError),
-}
-
 impl Archive {
     /// Uploads the next segment that is absent or outdated. Returns whether there was one.
     pub(crate) async fn upload(self: &Arc<Self>, reachable: &[Member]) -> Result<bool> {
@@ -212,17 +269,22 @@ impl Archive {
 
         let reachable: Vec<_> = reachable.iter().map(|member| member.name.as_str()).collect();
         let parsers = self.deps.rules.current().parsers().digest();
+        let fence = ErasureFence {
+            known: self.catalog.known_erasures(),
+            committed: &self.deps.committed_erasures,
+        };
+
         let mut result = Ok(false);
         for info in self.catalog.next_uploads(parsers) {
             let config = config.clone();
             let bucket = self.with_catalog(move |_| Bucket::new(&config).map_err(reason)).await?;
-            match self.upload_segment(&bucket, info.clone(), &reachable).await {
+            match self.upload_segment(&bucket, info.clone(), &reachable, &fence).await {
                 Ok(()) => {
                     self.with_catalog(move |catalog| catalog.mark_uploaded(&info)).await?;
                     return Ok(true);
                 }
                 Err(Failure::Segment(error)) => result = Err(format!("{}: {error}", info.id)),
-                Err(Failure::Bucket(error)) => return Err(reason(error)),
+                Err(error) => return Err(reason(error)),
             }
         }
         result
@@ -233,6 +295,7 @@ impl Archive {
         bucket: &Bucket,
         info: SegmentInfo,
         reachable: &[&str],
+        fence: &ErasureFence<'_>,
     ) -> Result<(), Failure> {
         if is_left_to_holders(&info, &self.inventory(), reachable).map_err(Failure::Segment)? {
             return Ok(());
@@ -241,10 +304,10 @@ impl Archive {
         let transport = Arc::clone(&self.deps.transport);
         let start = move |catalog: &_| Upload::new(catalog, info, transport.tenant());
         let upload = self.with_catalog(start).await.map_err(Failure::Segment)?;
-        let outdated = upload.find_outdated(bucket).await.map_err(Failure::Bucket)?;
+        let outdated = upload.find_outdated(bucket).await?;
 
         let prepare = move |catalog: &_| upload.prepare(catalog, outdated);
         let stages = self.with_catalog(prepare).await.map_err(Failure::Segment)?;
-        send(bucket, stages).await.map_err(Failure::Bucket)
+        send(bucket, stages, fence).await
     }
 }

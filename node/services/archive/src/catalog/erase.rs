@@ -35,6 +35,11 @@ impl Catalog {
         lock(&self.state).erasures = erasures;
     }
 
+    /// Returns the digest of the erasures that this node knows.
+    pub fn known_erasures(&self) -> u64 {
+        lock(&self.state).erasures.digest()
+    }
+
     /// Sets whether a legal hold keeps segments beyond their retention.
     pub fn suspend_expiry(&self, is_suspended: bool) {
         lock(&self.state).is_held = is_suspended;

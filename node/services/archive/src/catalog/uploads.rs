@@ -25,17 +25,18 @@ impl Catalog {
         self.has_bucket && (is_absent || entry.is_outdated)
     }
 
-    /// Returns the next segments to upload. New ones go first, because they need fewer rights.
+    /// Returns the next segments to upload, to which all known erasures have been applied. New ones
+    /// go first, because they need fewer rights.
+    ///
     /// `parsers` is the current digest of the added parsers, or 0 if there are none.
     pub fn next_uploads(&self, parsers: u64) -> Vec<SegmentInfo> {
         let state = lock(&self.state);
-        // A holder that lags would bring back the rows that another has erased, masked or moved.
-        let is_lagging = |entry: &Entry| {
-            let awaits_parsers = parsers != 0 && entry.parsed != parsers;
-            state.filter(entry).is_some() || (awaits_parsers && !self.is_origin(&entry.info))
-        };
+        // A holder that lags would bring back the rows that another has masked or moved.
+        let is_lagging =
+            |entry: &Entry| parsers != 0 && entry.parsed != parsers && !self.is_origin(&entry.info);
+        let is_due = |entry: &&Entry| self.awaits_upload(entry) && state.filter(entry).is_none();
 
-        let due = || state.entries.values().filter(|entry| self.awaits_upload(entry));
+        let due = || state.entries.values().filter(is_due);
         let new = due().filter(|entry| !entry.is_outdated).take(ATTEMPTS);
         let outdated = due().filter(|entry| entry.is_outdated && !is_lagging(entry)).take(ATTEMPTS);
         new.chain(outdated).map(|entry| entry.info.clone()).collect()

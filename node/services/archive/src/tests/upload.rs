@@ -8,7 +8,10 @@ use crate::frame::JournalKind;
 use crate::inventory::{Day, Holder, Inventory, Page};
 use crate::segment::SegmentInfo;
 use crate::segment::partition::MAX_PARTITIONS;
-use crate::upload::{Object, Upload, is_left_to_holders, send};
+use crate::upload::{
+    CommittedErasures, ErasureFence, Failure, Object, Upload, is_left_to_holders, send,
+    split_export,
+};
 use erasure::{Erasures, Subject};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -45,11 +48,22 @@ impl MemoryBucket {
         bucket
     }
 
-    async fn update(&self, catalog: &Catalog) -> Result<(), BucketError> {
+    async fn update(&self, catalog: &Catalog) -> Result<(), Failure> {
+        self.update_in_cluster(catalog, Some(catalog.known_erasures())).await
+    }
+
+    /// Uploads while a quorum confirms the erasures with this digest, if there is one.
+    async fn update_in_cluster(
+        &self,
+        catalog: &Catalog,
+        digest: Option<u64>,
+    ) -> Result<(), Failure> {
+        let committed: CommittedErasures = Box::new(move || Box::pin(async move { digest }));
+        let fence = ErasureFence { known: catalog.known_erasures(), committed: &committed };
         for info in catalog.next_uploads(0) {
             let upload = Upload::new(catalog, info.clone(), None).unwrap();
             let outdated = upload.find_outdated(self).await?;
-            send(self, upload.prepare(catalog, outdated).unwrap()).await?;
+            send(self, upload.prepare(catalog, outdated).unwrap(), &fence).await?;
             catalog.mark_uploaded(&info).unwrap();
         }
         assert_eq!(catalog.unchecked(), 0);
@@ -179,6 +193,80 @@ fn restored_parts_are_searched_once_beside_their_copies_and_their_segment() {
         assert!(tasks.values().flatten().all(|task| task.only.is_none()));
         assert_eq!(tasks.values().flatten().map(|task| task.rows).sum::<u64>(), 4);
     }
+}
+
+#[test]
+fn retried_record_is_searched_once_if_any_restored_part_has_it() {
+    let log = record("Security", 2, "ann") + &record("System", 2, "ben");
+    let temp = tempfile::tempdir().unwrap();
+    let segments = ["first", "retry"].map(|name| sealed(&temp.path().join(name), &log));
+    let objects: Vec<_> = segments.iter().flat_map(prepare).collect();
+    let parts = infos(&restore(&temp.path().join("restored"), &objects));
+    assert_eq!(parts.len(), 4);
+
+    for absent in 0..parts.len() {
+        let mut restored = parts.clone();
+        restored.remove(absent);
+        let tasks = assign(vec![("eu-1", restored)]);
+        assert_eq!(tasks["eu-1"].iter().map(|task| task.rows).sum::<u64>(), 2, "{absent}");
+    }
+}
+
+#[tokio::test]
+async fn holder_that_missed_an_erasure_writes_nothing() {
+    let temp = tempfile::tempdir().unwrap();
+    let origin = sealed(temp.path(), &(sale("till", "ann") + &sale("till", "mallory")));
+    let bucket = MemoryBucket::of(&origin).await;
+    let id = infos(&origin).remove(0).id;
+    let holder = open_as("eu-2", &temp.path().join("holder"));
+    holder.add_copy(&id, origin.dir.read(&id, "parquet").unwrap().into()).unwrap();
+    erase_mallory(&origin);
+    bucket.update(&origin).await.unwrap();
+
+    add_parser(&holder);
+    for committed in [None, Some(origin.known_erasures())] {
+        let result = bucket.update_in_cluster(&holder, committed).await;
+        assert_eq!(bucket.texts(""), texts(&origin));
+        assert!(result.is_err());
+    }
+
+    erase_mallory(&holder);
+    bucket.update_in_cluster(&holder, Some(origin.known_erasures())).await.unwrap();
+    assert_eq!(bucket.texts("events/tenant=default/site=eu/log=till"), texts(&origin));
+}
+
+#[test]
+fn first_upload_waits_for_a_due_erasure() {
+    let temp = tempfile::tempdir().unwrap();
+    let catalog = sealed(temp.path(), &interleaved_log());
+    catalog.set_erasures(Arc::new(Erasures::only(&Subject::new("mallory").unwrap())));
+    assert!(catalog.next_uploads(0).is_empty());
+
+    assert_eq!(catalog.erase_next(), Ok(true));
+    assert_eq!(catalog.next_uploads(0).len(), 1);
+}
+
+#[test]
+fn split_export_has_the_keys_of_the_bucket() {
+    let temp = tempfile::tempdir().unwrap();
+    let catalog = sealed(temp.path(), &interleaved_log());
+    let id = infos(&catalog).remove(0).id;
+    let exported = split_export(&id, catalog.dir.read(&id, "parquet").unwrap(), Some("acme"));
+
+    let keys = |objects: Vec<Object>| Vec::from_iter(objects.into_iter().map(|object| object.key));
+    assert_eq!(keys(exported.unwrap()), keys(prepare(&catalog)));
+    assert!(split_export(&id, b"damaged".to_vec(), None).is_err());
+}
+
+#[test]
+fn split_export_keeps_the_records_of_version_1_and_of_parts() {
+    let content = include_bytes!("../../fixtures/1.parquet").to_vec();
+    let mut objects = Vec::new();
+    for part in split_export("1", content, None).unwrap() {
+        let id = Path::new(&part.key).file_stem().unwrap().to_str().unwrap();
+        objects.extend(split_export(id, part.content, None).unwrap());
+    }
+    assert_eq!(texts(&restore(tempfile::tempdir().unwrap().path(), &objects)).len(), 4);
 }
 
 #[tokio::test]
