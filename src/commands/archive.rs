@@ -2,11 +2,12 @@
 
 use crate::exit;
 use crate::prompt::{ClusterArgs, emit, progress_bar};
+use admin::ArchiveObject;
 use anyhow::{Result, anyhow, ensure};
 use clap::{Args, Subcommand};
 use search::TimeRange;
 use serde_json::json;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
@@ -37,6 +38,9 @@ pub struct ExportArgs {
     /// End of the period
     #[arg(long, value_name = "TIME")]
     until: Option<String>,
+    /// Split the segments by tenant, site, log and day, as in a bucket
+    #[arg(long)]
+    partitioned: bool,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -50,14 +54,21 @@ pub async fn run(ArchiveCommand::Export(args): &ArchiveCommand) -> Result<ExitCo
     host::files::create_private_dir(&args.to)?;
     let bar = progress_bar(Some(segments.len() as u64), "{bar} {pos}/{len}");
     let mut files = 0;
+    let mut exported = 0;
     for (id, holders) in bar.wrap_iter(segments.iter()) {
         // The ID becomes a file name, so it must not lead out of the directory.
         ensure!(!id.contains(['/', '.']), "a node listed the invalid segment {id:?}");
-        match cluster.segment(id, holders).await {
-            Ok(content) => {
-                // The content is not encrypted, so the file is readable only by its owner.
-                host::files::write_private(&args.to.join(format!("{id}.parquet")), &content)?;
-                files += 1;
+        let downloaded = if args.partitioned {
+            cluster.segment_parts(id, holders).await
+        } else {
+            let key = format!("{id}.parquet");
+            cluster.segment(id, holders).await.map(|content| vec![ArchiveObject { key, content }])
+        };
+        match downloaded {
+            Ok(objects) => {
+                write_objects(&args.to, &objects)?;
+                files += objects.len();
+                exported += 1;
             }
             Err(error) => failures.push((format!("segment {id}"), error.to_string())),
         }
@@ -70,7 +81,17 @@ pub async fn run(ArchiveCommand::Export(args): &ArchiveCommand) -> Result<ExitCo
         eprintln!("watchfire: not exported: {problem}");
     }
     emit(args.common.output, &json!({ "files": files, "missing": missing }), || {
-        format!("wrote {files} segments to {}", args.to.display())
+        format!("wrote {exported} segments to {}", args.to.display())
     })?;
     Ok(exit::success_if(missing.is_empty()))
+}
+
+/// Writes files that only their owner can read, because they are not encrypted.
+fn write_objects(dir: &Path, objects: &[ArchiveObject]) -> Result<()> {
+    for object in objects {
+        let path = dir.join(&object.key);
+        host::files::create_private_dir(path.parent().unwrap_or(dir))?;
+        host::files::write_private(&path, &object.content)?;
+    }
+    Ok(())
 }

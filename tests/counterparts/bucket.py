@@ -122,6 +122,12 @@ def check_encryption(cluster: Cluster, bucket: Bucket) -> None:
     # Neither this segment nor the restored parts have been added to the partitions.
     assert bucket.query("SELECT count(*) FROM events") == [[43]]
 
+    export = cluster.dir / "export"
+    cluster.run("archive", "export", "--partitioned", "--to", str(export))
+    found = bucket.query(f"""SELECT tenant, site, log, day::TEXT FROM read_parquet(
+        '{export}/events/*/*/*/*/*.parquet', hive_partitioning = true) WHERE raw LIKE '%dora%'""")
+    assert found == [["default", "eu", "security", "2026-01-05"]], found
+
 
 def run(cluster: Cluster) -> None:
     bucket = Bucket(cluster)
