@@ -48,6 +48,7 @@ mod networks;
 mod new_cluster;
 mod notify;
 mod offline_audit;
+mod onboarding;
 mod parity;
 mod parsers;
 mod policy;

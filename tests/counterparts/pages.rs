@@ -23,7 +23,7 @@ fn analyst_sees_new_finding_and_labels_it() {
     let (ann, ben) = (driver.browser(dir), driver.browser(dir));
     for (browser, name) in [(&ann, "ann"), (&ben, "ben")] {
         browser.open(&invite(dir, name, "analyst"));
-        browser.wait_for_text("h1", "Nothing needs attention");
+        browser.wait_for_text("h1", "No incidents yet");
         browser.click("nav a[href='/threats']");
         browser.wait_for_text("h1", "No open findings");
     }
@@ -200,7 +200,7 @@ fn operator_actions_are_visible_to_other_users() {
     let (ann, ben) = (driver.browser(dir), driver.browser(dir));
     for (browser, name) in [(&ann, "ann"), (&ben, "ben")] {
         browser.open(&invite(dir, name, "admin"));
-        browser.wait_for_text("h1", "Nothing needs attention");
+        browser.wait_for_text("h1", "No incidents yet");
     }
 
     // A stopped detector stays stopped until a user undoes the action.
@@ -250,7 +250,7 @@ fn user_runs_experiment_and_opens_its_report() {
     let _up = TestCluster::start(dir, reserve_ports(), &["--regions", "eu"]);
     let ann = driver.browser(dir);
     ann.open(&invite(dir, "ann", "chaos-operator"));
-    ann.wait_for_text("h1", "Nothing needs attention");
+    ann.wait_for_text("h1", "No incidents yet");
     ann.navigate("/chaos");
     ann.wait_for_text("h1", "No experiment runs yet");
     ann.click("#experiment-leader-loss a");

@@ -65,7 +65,7 @@ fn queue_lists_approvals_then_incidents_then_system_problems() {
     let _up = TestCluster::start(dir, reserve_ports(), &[]);
     let ann = driver.browser(dir);
     ann.open(&invite(dir, "ann", "admin"));
-    ann.wait_for_text("h1", "Nothing needs attention");
+    ann.wait_for_text("h1", "No incidents yet");
 
     // The page and the navigation's counts follow without a reload.
     clear_logs(dir);

@@ -11,7 +11,7 @@ fn operator_manages_sites_in_the_console() {
     let cluster = Cluster::start();
     let (dir, browser) = (cluster.dir(), driver.browser(cluster.dir()));
     browser.open(&invite(dir, "pat", "admin"));
-    browser.wait_for_text("h1", "Nothing needs attention");
+    browser.wait_for_text("h1", "No incidents yet");
     browser.navigate("/sites");
     browser.wait_for_text("#load-eu-1", "us-1");
     browser.type_into("#add-site [name=name]", "vault");

@@ -330,7 +330,7 @@ impl Subsystems {
 
         let state = api_state(config, &member, &transport, &gateway);
         let monitor = Arc::clone(&state.monitor);
-        let api = Arc::new(new_api(state).with_frontend(Console::new));
+        let api = Arc::new(new_api(state).with_frontend(|state| Console::for_node(state, config)));
         monitor.register_weak(&api);
         monitor.register_weak(&gateway);
 

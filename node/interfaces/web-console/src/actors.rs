@@ -559,6 +559,7 @@ mod tests {
             role: Role::Viewer,
             user: None,
             cookie: None,
+            host: None,
         };
         let cached = CachedActors { value: Some(nodes.into()), ..CachedActors::default() };
         let start = thread_cpu_time();

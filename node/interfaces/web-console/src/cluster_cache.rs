@@ -2,6 +2,7 @@
 //! of viewers.
 
 use crate::Console;
+use crate::log_coverage::LogCoverage;
 use actor_admin::message::{HealthView, NodeActors};
 use admin::{ActorDetail, ClusterClient, ClusterSurvey, Error, NodeResults, Rollouts, SitesStatus};
 use datapath::forecast_client::ForecastResponse as Forecasts;
@@ -149,6 +150,7 @@ pub struct ClusterCache {
     survey: Arc<PollCache<ClusterSurvey>>,
     sites: Arc<PollCache<SitesStatus>>,
     log_sources: Arc<PollCache<SourceList>>,
+    log_coverage: Arc<PollCache<LogCoverage>>,
     actors: Arc<PollCache<Vec<NodeActors>>>,
     health: Arc<PollCache<NodeResults<HealthView>>>,
     diagnostics: Arc<PollCache<NodeResults<NodeDiagnostics>>>,
@@ -167,6 +169,26 @@ impl Console {
     pub(super) async fn log_sources(&self) -> Cached<SourceList> {
         let fetch = async |cluster: ClusterClient| cluster.sources().await;
         self.sources.log_sources.get(self, FAST_POLL_INTERVAL, fetch).await
+    }
+
+    /// Returns the coverage by the logs that arrive. It is computed again only after the kinds of
+    /// logs or the rules have changed.
+    pub(super) async fn log_coverage(&self) -> Cached<LogCoverage> {
+        let api = Arc::clone(&self.api);
+        let previous = lock(&self.sources.log_coverage.state).cached.value.clone();
+        let fetch = |cluster: ClusterClient| async move {
+            let seen = cluster.seen_log_types().await?;
+            let catalog = api.rule_catalog().await;
+            let catalog = catalog.map_err(|problem| Error::Declined(problem.detail().into()))?;
+            if let Some(previous) = previous.filter(|known| known.is_current(&catalog, &seen)) {
+                return Ok(LogCoverage::clone(&previous));
+            }
+
+            platform::task::spawn_blocking(move || LogCoverage::new(&catalog, seen))
+                .await
+                .map_err(|error| Error::Unexpected(error.to_string()))
+        };
+        self.sources.log_coverage.get(self, FAST_POLL_INTERVAL, fetch).await
     }
 
     pub(super) async fn sites(&self) -> Cached<SitesStatus> {

@@ -35,8 +35,11 @@ mod incident_list;
 mod layout;
 mod learning;
 mod live;
+mod log_coverage;
+mod log_families;
 mod models;
 mod notify;
+mod onboarding;
 mod overview;
 mod pages;
 mod parser_list;
@@ -65,7 +68,8 @@ use crate::widgets::{evidence, forms, graph, map, plot};
 use admin::changes;
 use api::ApiState;
 use axum::extract::State;
-use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, COOKIE, HeaderMap};
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, COOKIE, HOST, HeaderMap};
+use axum::http::uri::Authority;
 use axum::http::{HeaderName, HeaderValue, Uri};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
@@ -76,6 +80,7 @@ use domain::Text;
 use finding_cache::FindingCache;
 use incidents::IncidentId;
 use maud::{Markup, html};
+use node_config::NodeConfig;
 use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::{Arc, LazyLock};
@@ -89,6 +94,8 @@ pub struct Console {
     incidents: incident::IncidentCache,
     live: live::LivePages,
     history: actions::ActionHistory,
+    /// The addresses for logs; set only on a cluster node.
+    listeners: Option<onboarding::Listeners>,
 }
 
 impl Console {
@@ -102,7 +109,14 @@ impl Console {
             incidents: Default::default(),
             live: Default::default(),
             history: Default::default(),
+            listeners: None,
         }
+    }
+
+    /// Creates the console of a cluster node, which also tells users where to send logs.
+    pub fn for_node(api: Arc<ApiState>, config: &NodeConfig) -> Self {
+        let listeners = onboarding::Listeners::new(config, api.tenant.clone());
+        Self { listeners, ..Self::new(api) }
     }
 }
 
@@ -130,6 +144,8 @@ pub struct PageRequest {
     /// The session cookie, set only for `/queue`. That page lists the incidents of several tenants,
     /// each of which checks the session for itself.
     cookie: Option<HeaderValue>,
+    /// The name by which the browser reached this node, set only for the pages that show it.
+    host: Option<String>,
 }
 
 impl PageRequest {
@@ -153,7 +169,17 @@ impl PageRequest {
                 || query.values().any(|value| value == "mine");
         let user = is_personal.then(|| caller.name.clone());
         let cookie = headers.get(COOKIE).filter(|_| page == "/queue").cloned();
-        Some(Self { page, section, id: id.to_owned(), query, role: caller.role, user, cookie })
+        let host = requested_host(headers).filter(|_| matches!(page, "/" | "/sources"));
+        Some(Self {
+            page,
+            section,
+            id: id.to_owned(),
+            query,
+            role: caller.role,
+            user,
+            cookie,
+            host,
+        })
     }
 
     /// Returns a query parameter, or an empty string if it is absent.
@@ -164,6 +190,12 @@ impl PageRequest {
     fn can_write(&self, resource: Resource) -> bool {
         self.role.allows(Permission::Write(resource))
     }
+}
+
+/// Returns the host that a request names, without its port.
+fn requested_host(headers: &HeaderMap) -> Option<String> {
+    let authority = Authority::try_from(headers.get(HOST)?.as_bytes()).ok()?;
+    Some(authority.host().to_owned())
 }
 
 /// A rendered page. Each part is a fragment: an element with an ID, which is resent whenever its
@@ -197,6 +229,7 @@ const STYLE: &str = concat!(
     include_str!("styles/findings.css"),
     include_str!("styles/events.css"),
     include_str!("styles/sources.css"),
+    include_str!("styles/onboarding.css"),
     include_str!("styles/rules.css"),
     include_str!("styles/maps.css"),
     include_str!("styles/users.css"),

@@ -1,4 +1,4 @@
-//! The overview page: the work queue and overall health.
+//! The overview page: the work queue and overall health, and a guide until the first incident.
 //!
 //! A region is serving if all of its workloads have an active owner, and durable if most of its
 //! nodes can commit writes.
@@ -10,7 +10,7 @@ use super::layout::Indicators;
 use super::plot::{self, ChartSize};
 use super::throughput::NodeRate;
 use super::widgets::{age_indicator, error_state, freshness, icon, time_tag, yes_no};
-use super::{Console, PageContent, PageRequest, changes};
+use super::{Console, PageContent, PageRequest, changes, onboarding};
 use actor_admin::message::NodeActors;
 use admin::{ClusterSurvey, RegionsStatus};
 use domain::Timestamp;
@@ -25,6 +25,15 @@ const MAX_CHANGES: usize = 6;
 
 const EVENTS_CHART: ChartSize = ChartSize { past: 24, next: 8, height: 110.0 };
 
+/// The situation that the page describes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Stage {
+    Standalone,
+    /// A cluster that is known to have no incident, open or closed.
+    Onboarding,
+    Operating,
+}
+
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let (snapshot, approvals, survey, actors, health, outlooks) = tokio::join!(
         api.finding_snapshot(),
@@ -36,6 +45,12 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     );
     let now = api.now();
     let wall = api.wall();
+
+    let stage = match &snapshot {
+        _ if api.findings().cluster().is_none() => Stage::Standalone,
+        Ok(snapshot) if snapshot.records.incidents.is_empty() => Stage::Onboarding,
+        _ => Stage::Operating,
+    };
 
     let mut problems = system_problems(&survey, &actors, &health, wall);
     if let Some(error) = &approvals.error {
@@ -54,9 +69,19 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         problems,
     };
 
+    // A live update only replaces fragments, so an absent one leaves a hidden placeholder.
+    let work = match stage {
+        Stage::Onboarding if queue.total() == 0 => html! { div #needs hidden {} },
+        _ => queue.render(wall),
+    };
+    let guide = match stage {
+        Stage::Onboarding => onboarding::panels(api, request).await,
+        _ => html! { div #onboarding hidden {} },
+    };
+
     let rates = api.throughput.rates(&actors);
     let mut right = Vec::new();
-    if api.findings().cluster().is_some() {
+    if stage != Stage::Standalone {
         right.push(events(&rates, &api.throughput.recent(now), &actors, &outlooks, now, wall));
         right.push(regions(&survey, &rates, now));
     }
@@ -68,8 +93,8 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             count => format!("({count}) Overview"),
         },
         class: "overview",
-        head: head(request, &queue, &survey, api.findings().cluster().is_none()),
-        left: vec![queue.render(wall)],
+        head: head(request, &queue, &survey, stage),
+        left: vec![work, guide],
         right,
     }
 }
@@ -78,9 +103,10 @@ fn head(
     request: &PageRequest,
     queue: &WorkQueue<'_>,
     survey: &Cached<ClusterSurvey>,
-    is_standalone: bool,
+    stage: Stage,
 ) -> Markup {
     let headline = match queue.total() as u64 {
+        0 if stage == Stage::Onboarding => "No incidents yet".to_owned(),
         0 => "Nothing needs attention".to_owned(),
         count => format!("{} attention", plural(count, "item needs", "items need")),
     };
@@ -120,11 +146,7 @@ fn head(
                         ". "
                     }
                     @if let Some(survey) = &survey.value { (summary(&survey.regions)) }
-                    @if is_standalone {
-                        "Showing the results of a standalone run."
-                    } @else if queue.incidents.incidents.is_empty() {
-                        "To analyze logs, run " code { "watchfire send PATH" } "."
-                    }
+                    @if stage == Stage::Standalone { "Showing the results of a standalone run." }
                 }
             }
 

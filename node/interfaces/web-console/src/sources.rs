@@ -8,9 +8,10 @@ mod missing_fields;
 
 use super::forms::{ActionPlan, ApiCall, Form};
 use super::widgets::{
-    coarse_duration, empty_state, error_panel, freshness, icon, not_allowed, pagination, url_encode,
+    coarse_duration, empty_state, error_panel, freshness, icon, not_allowed, pagination,
+    source_state, url_encode,
 };
-use super::{Console, PageContent, PageRequest};
+use super::{Console, PageContent, PageRequest, onboarding};
 use coordination::roles::Resource;
 use formatting::{list, number, percent, plural, visible};
 use maud::{Markup, html};
@@ -33,14 +34,17 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         return PageContent::unavailable("Sources", "whole", "Sources", panel);
     }
 
-    let (cached, missing_fields) =
-        tokio::join!(api.log_sources(), missing_fields::panel(api, request));
+    let (cached, missing_fields, connect) = tokio::join!(
+        api.log_sources(),
+        missing_fields::panel(api, request),
+        onboarding::connect_panel(api, request)
+    );
     let Some(all) = &cached.value else {
         let panel = error_panel("sources", cached.error.as_deref());
         return PageContent::unavailable("Sources", "whole", "Cluster unreachable", panel);
     };
     let panel = table(request, all, &freshness(&cached, api.now()));
-    let panels = vec![panel, missing_fields, super::edges::panel(api)];
+    let panels = vec![panel, connect, missing_fields, super::edges::panel(api)];
     PageContent::single_column("Sources", head(all), panels)
 }
 
@@ -151,27 +155,6 @@ fn seconds(secs: u64) -> String {
     coarse_duration(Duration::from_secs(secs))
 }
 
-fn state(source: &SourceStatus) -> Markup {
-    let (mark, class, word) = match source.state {
-        SourceState::Silent => ("bad", "bad", "Silent"),
-        SourceState::Degraded => ("warn", "warn", "Degraded"),
-        SourceState::Active => ("ok", "ok", "Active"),
-        SourceState::Idle => ("off", "soft", "Idle"),
-    };
-
-    html! {
-        (icon(mark, class)) " " b { (word) }
-        small.soft {
-            @match (source.silent_after_secs, source.state) {
-                (Some(secs), SourceState::Silent) => { "expected within " (seconds(secs)) }
-                (Some(secs), _) => { "silent after " (seconds(secs)) }
-                (None, SourceState::Active) => "learning its rhythm",
-                (None, _) => "not watched for silence",
-            }
-        }
-    }
-}
-
 fn row(request: &PageRequest, source: &SourceStatus, back: &str) -> Markup {
     let rate = match source.rate {
         rate if rate == 0.0 || rate >= 10.0 => number(rate.round() as u64),
@@ -207,7 +190,7 @@ fn row(request: &PageRequest, source: &SourceStatus, back: &str) -> Markup {
                     "at " (source.node)
                 }
             }
-            td.source-state { (state(source)) }
+            td.source-state { (source_state(source)) }
             @for (label, cell) in COLUMNS.iter().zip(cells) { td.r data-label=(label) { (cell) } }
 
             td.source-action {

@@ -17,7 +17,7 @@ pub mod roles;
 pub mod summary;
 pub mod tenants;
 
-pub use indicators::{freshness, not_allowed, slow_freshness};
+pub use indicators::{freshness, not_allowed, slow_freshness, source_state};
 pub use report::graphics::badge;
 
 use domain::{Classification, Incident, Severity, Text, Timestamp};

@@ -1,9 +1,10 @@
-//! Indicators of stale data and of missing permissions.
+//! Indicators of stale data, of the state of a source and of missing permissions.
 
 use crate::PageRequest;
 use crate::cluster_cache::Cached;
-use crate::widgets::age_indicator;
+use crate::widgets::{age_indicator, coarse_duration, icon};
 use maud::{Markup, html};
+use node_health::source_monitor::{SourceState, SourceStatus};
 use std::time::Duration;
 
 /// The staleness threshold for data that is polled every 15 seconds.
@@ -19,6 +20,29 @@ pub fn slow_freshness<T>(cached: &Cached<T>, now: Duration) -> Markup {
 /// Renders the freshness of data that is polled every second.
 pub fn freshness<T>(cached: &Cached<T>, now: Duration) -> Markup {
     age_indicator(cached.value.as_ref().map(|_| now.saturating_sub(cached.fetched_at)))
+}
+
+/// Renders a source's state, and the pause after which it counts as silent.
+pub fn source_state(source: &SourceStatus) -> Markup {
+    let seconds = |secs| coarse_duration(Duration::from_secs(secs));
+    let (mark, class, word) = match source.state {
+        SourceState::Silent => ("bad", "bad", "Silent"),
+        SourceState::Degraded => ("warn", "warn", "Degraded"),
+        SourceState::Active => ("ok", "ok", "Active"),
+        SourceState::Idle => ("off", "soft", "Idle"),
+    };
+
+    html! {
+        (icon(mark, class)) " " b { (word) }
+        small.soft {
+            @match (source.silent_after_secs, source.state) {
+                (Some(secs), SourceState::Silent) => { "expected within " (seconds(secs)) }
+                (Some(secs), _) => { "silent after " (seconds(secs)) }
+                (None, SourceState::Active) => "learning its rhythm",
+                (None, _) => "not watched for silence",
+            }
+        }
+    }
 }
 
 /// Renders the hint that explains disabled buttons.
