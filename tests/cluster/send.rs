@@ -6,9 +6,12 @@ use crate::os::tempdir;
 use crate::os::thread::sleep;
 use crate::support::cluster::Cluster;
 use crate::support::command::watchfire;
+use crate::support::http::{metrics, value};
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
+use crate::support::scenarios::archive::assert_records;
 use crate::support::scenarios::send::{EVENTS, log, scored_events};
+use crate::support::wait::until;
 use serde_json::Value;
 use std::fs;
 use std::time::Duration;
@@ -84,6 +87,52 @@ fn streamed_log_resumes_and_counts_each_event_once() {
     assert_eq!(send(6_000, "--to eu-1"), [6_000, 0, 6_000]);
     assert_eq!(send(12_000, "--to eu-1"), [12_000, 6_000, 6_000]);
     assert_eq!(send(12_100, "--to us-1 --again"), [12_100, 0, 100]);
+}
+
+#[test]
+fn streamed_log_survives_the_crash_of_its_node() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    fs::write(dir.join("auth.log"), log(0)).unwrap();
+    let mut command = watchfire(dir);
+    command.args("send auth.log --source gate --to eu-1 --year 2026 --output json".split(' '));
+    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let sender = command.spawn().unwrap();
+
+    until("the first events are analyzed", || {
+        let analyzed = value(&metrics(cluster.port, &cluster.auth), "watchfire_events_total");
+        analyzed.filter(|events| *events > 0.0)
+    });
+    cluster.nodes.restart("eu-1");
+    let output = sender.wait_with_output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+
+    cluster.settle_all();
+    let names: Vec<&str> = cluster.nodes.names().iter().map(String::as_str).collect();
+    for name in &names {
+        cluster.nodes.kill(name);
+    }
+    assert_eq!(scored_events(dir, &names, |source| source == "gate"), EVENTS);
+}
+
+/// Both logs are long enough for previews, so the node decodes them for the sender.
+#[test]
+fn interleaved_logs_are_analyzed_and_archived_once() {
+    let cluster = Cluster::start_in(Layout::one_region(3), |_| {});
+    let names = ["even.log", "odd.log"];
+    let text = log(0);
+    for (first, name) in names.into_iter().enumerate() {
+        let lines = text.lines().skip(first).step_by(2).take(2_000);
+        let padded: Vec<String> = lines.map(|line| format!("{line:999}\n")).collect();
+        fs::write(cluster.dir().join(name), padded.concat()).unwrap();
+    }
+
+    let options = "--year 2026 --to eu-2 --durability region --output json";
+    let result = cluster.json(&format!("send even.log odd.log {options}"));
+    for name in names {
+        assert_eq!(result[name]["judged"], 2_000, "{result}");
+    }
+    assert_records(cluster.dir(), 4_000);
 }
 
 #[test]

@@ -65,6 +65,17 @@ impl RecordNotes {
         Some(header)
     }
 
+    /// Adds the same decoder's next notes, which repeat the last changes of schema and table.
+    pub fn append(&mut self, later: Self) {
+        self.rejected.extend(later.rejected);
+        self.utc_offset_seconds = later.utc_offset_seconds;
+
+        let known = self.schemas.last().map(|(start, _)| *start);
+        self.schemas.extend(later.schemas.into_iter().filter(|(start, _)| Some(*start) > known));
+        let known = self.tables.last().map(|(start, _)| *start);
+        self.tables.extend(later.tables.into_iter().filter(|(start, _)| Some(*start) > known));
+    }
+
     /// Moves the notes to a source that starts at `base`.
     #[must_use]
     pub fn shifted(mut self, base: u64) -> Self {
@@ -255,5 +266,34 @@ impl Reparser {
             Ok(Parsed::Event { event, .. }) => Some(*event),
             _ => None,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::SourceId;
+
+    #[test]
+    fn appended_notes_equal_those_taken_at_once() {
+        let json = "{\"ts\":1767600000.0,\"a\":1}\n";
+        let syslog = "<38>1 2026-12-14T09:00:00Z a sshd 7 - - Failed password for b\n";
+        let text = format!("{json}{{broken\n{syslog}").repeat(4);
+        let start = || {
+            let mut decoder = Decoder::new(SourceId::default(), DecoderOptions::default());
+            decoder.note_records();
+            decoder.push(text.as_bytes());
+            decoder.finish();
+            decoder
+        };
+
+        let mut at_once = start();
+        let mut by_batch = start();
+        let mut appended = RecordNotes::default();
+        while at_once.flush_batch().and(by_batch.flush_batch()).is_some() {
+            appended.append(by_batch.take_notes());
+        }
+        assert!(appended.schemas.len() > 2 && !appended.rejected.is_empty());
+        assert_eq!(format!("{appended:?}"), format!("{:?}", at_once.take_notes()));
     }
 }

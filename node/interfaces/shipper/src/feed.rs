@@ -103,6 +103,7 @@ impl ActiveLog {
         };
         let earlier = sent.counts.events;
         let mut log = LogBuffer::new(position.source.clone(), &ctx.config.options, sent);
+        log.allow_previews();
         // The range of an earlier sorted pass counts as analyzed only when resuming after its
         // start. Otherwise, as after `--again`, that pass is run again.
         if position.sorting.is_some_and(|plan| plan.start < from) {

@@ -10,6 +10,7 @@
 
 mod buffer;
 mod multi_source;
+mod previewing;
 mod streaming;
 
 pub(crate) use buffer::decoder;
@@ -198,6 +199,15 @@ impl<'a> IngestClient<'a> {
             return Ok(RoundOutcome { is_under_way: true, ..RoundOutcome::default() });
         }
 
+        // A retry must keep the batches of the first attempt.
+        let is_retry = self.deadline.is_some();
+        if self.site.is_some() && !is_retry && self.choose_stream(logs).is_none() {
+            // The preview of a log whose turn is far off would only expire.
+            for index in multi_source::earliest(logs, false).into_keys() {
+                logs[index].try_start_preview();
+            }
+        }
+
         let mut deadline = self.deadline.take().unwrap_or_else(|| Box::pin(sleep(self.timeout)));
         let results = tokio::select! {
             biased;
@@ -208,6 +218,8 @@ impl<'a> IngestClient<'a> {
             results = self.submit(logs) => results?,
         };
 
+        let is_preparation =
+            results.iter().any(|(_, result)| matches!(result, AppendResult::Prepared));
         let outcome = self.apply_results(logs, results);
         if outcome.advanced.is_empty()
             && let Some(reason) = &outcome.retry_reason
@@ -219,6 +231,8 @@ impl<'a> IngestClient<'a> {
                 RetryCause::Other => Some(deadline),
             };
             sleep(RETRY_DELAY).await;
+        } else if is_retry && is_preparation {
+            self.deadline = Some(deadline);
         }
         Ok(outcome)
     }
@@ -245,6 +259,10 @@ impl<'a> IngestClient<'a> {
                 AppendResult::Streamed { has_advanced } => {
                     outcome.is_under_way = true;
                     outcome.advanced.extend(has_advanced.then_some(index));
+                    continue;
+                }
+                AppendResult::Prepared => {
+                    outcome.is_under_way = true;
                     continue;
                 }
                 AppendResult::Refused(reason) => {
@@ -286,6 +304,9 @@ impl<'a> IngestClient<'a> {
         }
         if let Some(index) = streamed {
             return Ok(vec![(index, self.stream(logs[index], now).await?)]);
+        }
+        if logs.iter().any(|log| log.awaits_preview()) {
+            return Ok(self.preview_all(logs, now, |_, log| log.awaits_preview()).await);
         }
         if let Some(site) = &self.site {
             // In a replay of finished files, no log may get ahead of another's unread records.
@@ -335,13 +356,20 @@ impl<'a> IngestClient<'a> {
             let Some(body) = multi_source::request(logs, &lengths, self.durability, now) else {
                 continue;
             };
-            let (response, ()) = join(self.call(body), refill(logs, &lengths)).await;
+            let uses_previews = previewing::uses_previews(logs, &lengths);
+            let (response, ()) = join(self.call(body), refill(self, logs, &lengths, now)).await;
             let result = match response {
                 Ok(DataResponse::MultiAppend(outcomes)) => {
                     return Ok(results_by_log(lengths, outcomes));
                 }
                 Ok(DataResponse::Retry(reason)) => AppendResult::Delayed(reason),
                 Err(reason) => AppendResult::Failed(format!("{}: {reason}", self.address())),
+                Ok(_) if uses_previews => {
+                    for index in lengths.keys() {
+                        logs[*index].stop_preview();
+                    }
+                    AppendResult::Prepared
+                }
                 Ok(_) => continue,
             };
             return Ok(lengths.into_keys().map(|index| (index, result.clone())).collect());
@@ -445,7 +473,16 @@ impl<'a> IngestClient<'a> {
 }
 
 /// Decodes the records that will replace those of a request, while the node works on it.
-async fn refill(logs: &mut [&mut LogBuffer], lengths: &BTreeMap<usize, usize>) {
+async fn refill(
+    client: &IngestClient<'_>,
+    logs: &mut [&mut LogBuffer],
+    lengths: &BTreeMap<usize, usize>,
+    now: Timestamp,
+) {
+    // The results do not matter, because the request itself shows whether the node has failed.
+    let in_flight = |index: usize| lengths.get(&index).copied().unwrap_or(0);
+    client.preview_all(logs, now, |index, log| log.wants_preview(in_flight(index))).await;
+
     for (&index, &length) in lengths {
         while logs[index].can_decode_backlog(length) {
             // The request is sent by this task too.
@@ -471,6 +508,8 @@ enum AppendResult {
     Streamed {
         has_advanced: bool,
     },
+    /// A preview has advanced or ended, and the next round can send its records.
+    Prepared,
     /// A permanent failure.
     Refused(String),
     /// The node is waiting for the site. Another node would do the same.

@@ -74,6 +74,8 @@ impl DataPath {
             DataRequest::Append { .. }
                 | DataRequest::MultiAppend { .. }
                 | DataRequest::SortedAppend { .. }
+                | DataRequest::MixedAppend { .. }
+                | DataRequest::Preview(_)
                 | DataRequest::OpenStream(_)
                 | DataRequest::ContinueStream(_)
         );
@@ -97,12 +99,19 @@ impl DataPath {
                 running.ingest.append(&sender, append, payload).await
             }
             DataRequest::MultiAppend { durability, pieces } => {
-                // None of these sections holds sorted events.
-                let pieces = pieces.into_iter().map(|piece| (piece, false)).collect();
+                let pieces = pieces.into_iter().map(message::MixedSection::raw).collect();
                 running.ingest.append_many(&sender, site, durability, pieces, payload).await
             }
             DataRequest::SortedAppend { durability, pieces } => {
+                let pieces = pieces.into_iter().map(Into::into).collect();
                 running.ingest.append_many(&sender, site, durability, pieces, payload).await
+            }
+            DataRequest::MixedAppend { durability, pieces } => {
+                running.ingest.append_many(&sender, site, durability, pieces, payload).await
+            }
+            DataRequest::Preview(chunk) => {
+                let rules = running.ingest.rules.current();
+                running.ingest.previews.extend(&sender, chunk, payload, rules.parsers()).await
             }
             DataRequest::OpenStream(start) => running.ingest.open_stream(sender, site, start).await,
             DataRequest::ContinueStream(chunk) => {
@@ -119,16 +128,16 @@ impl RunningState {
         let local = &self.ingest.local;
         match request {
             // The caller has handled the appends, so only a surplus envelope gets here.
-            DataRequest::ForSite(_)
-            | DataRequest::InConfiguredZone
+            DataRequest::InConfiguredZone
             | DataRequest::Append { .. }
             | DataRequest::MultiAppend { .. }
             | DataRequest::SortedAppend { .. }
+            | DataRequest::MixedAppend { .. }
+            | DataRequest::Preview(_)
             | DataRequest::OpenStream(_)
             | DataRequest::ContinueStream(_)
-            | DataRequest::MarkAnalyzed { .. } => {
-                DataResponse::Refused("a request has only one site".into())
-            }
+            | DataRequest::MarkAnalyzed { .. }
+            | DataRequest::ForSite(_) => DataResponse::Refused("a request has one site".into()),
             DataRequest::SiteParts { target, durability, sources } => {
                 self.analyze_shares(Some(target), durability, sources, payload).await
             }
@@ -195,6 +204,8 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         DataRequest::Append { .. }
         | DataRequest::MultiAppend { .. }
         | DataRequest::SortedAppend { .. }
+        | DataRequest::MixedAppend { .. }
+        | DataRequest::Preview(_)
         | DataRequest::OpenStream(_)
         | DataRequest::ContinueStream(_)
         | DataRequest::MarkAnalyzed { .. } => {

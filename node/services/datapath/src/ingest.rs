@@ -1,8 +1,8 @@
 //! Ingests the bytes of a source: decodes them, forwards the events to the owner of their site, and
 //! acknowledges once all have verdicts.
 //!
-//! Responses carry the source position, so a sender can continue at any node. Only `streams` keeps
-//! state between requests, and losing it costs nothing but time.
+//! Responses carry the source position, so a sender can continue at any node. Only `streams` and
+//! `previews` keep state between requests, and losing it costs nothing but time.
 //!
 //! An *append* is a request with the next bytes of a source. Its *durability* says on how many
 //! nodes the verdicts must be stored before the acknowledgement. A *portion* is the events of one
@@ -15,6 +15,7 @@
 mod by_entity;
 mod by_site;
 mod multi_source;
+mod previews;
 mod streams;
 
 use super::lane::call_encoded;
@@ -41,6 +42,7 @@ use detection::rules::RuleSet;
 use domain::{Text, lock};
 use parsers::{Checkpoint, Decoder, DecoderOptions, RecordNotes};
 use pipeline::parallel_decoding;
+use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
@@ -63,6 +65,7 @@ pub struct Ingest {
     pub failed_over_at: Mutex<BTreeMap<u32, Duration>>,
     pub quota: Mutex<IngestQuota>,
     pub streams: streams::Streams,
+    pub previews: previews::Previews,
 }
 
 /// A source's event count, by the node that analyzed the events.
@@ -92,6 +95,8 @@ struct Decoded {
     /// The decoder's rejections, which may reach beyond the last batch.
     rejections: Vec<parsers::Rejection>,
     notes: RecordNotes,
+    /// The quarantine samples of a preview, whose records `decoder` has not seen.
+    previewed_samples: Vec<QuarantineSample>,
 }
 
 impl Decoded {
@@ -127,7 +132,7 @@ impl Decoded {
         parallel_decoding::log(source, &decoder);
         let rejections = decoder.take_rejections();
         let notes = decoder.take_notes();
-        Self { decoder, batches, weight, rejections, notes }
+        Self { decoder, batches, weight, rejections, notes, previewed_samples: Vec::new() }
     }
 
     fn received<'a>(&'a self, source: &'a str) -> Received<'a> {
@@ -161,6 +166,7 @@ impl Decoded {
             weight: 0,
             rejections: Vec::new(),
             notes: RecordNotes::default(),
+            previewed_samples: Vec::new(),
         })
     }
 

@@ -46,6 +46,15 @@ pub const STREAM_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// within three seconds, so that a stream does not expire while its sender is delayed.
 pub const MIN_STREAM_QUOTA: u64 = MAX_PART_EVENTS as u64;
 
+/// Previewed logs per node: one full merge. The senders of further logs decode them too.
+pub const MAX_PREVIEWS: usize = MAX_SOURCES_PER_REQUEST;
+
+/// The estimated memory of the events that previews hold: two chunks each of a dozen busy logs.
+pub const MAX_PREVIEW_BYTES: usize = 96 << 20;
+
+/// The time for which a preview waits for its next request. A sparse log waits for the others.
+pub const PREVIEW_IDLE_TIMEOUT: Duration = Duration::from_secs(30);
+
 /// Sources per request, equal to the number of logs that are merged by time.
 pub const MAX_SOURCES_PER_REQUEST: usize = 64;
 

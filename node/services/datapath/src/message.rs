@@ -4,9 +4,13 @@
 //! ownership, such as a site, and the *ledger* records which ranges of each source have verdicts.
 
 pub(crate) mod events;
+mod previews;
 mod stream_options;
 
 pub use super::split::OwnerBatch;
+pub use previews::{
+    BatchOutline, MixedSection, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm,
+};
 pub use stream_options::StreamOptions;
 
 use super::limits::{MAX_PART_EVENTS, MAX_QUARANTINE_SAMPLES};
@@ -247,6 +251,13 @@ pub enum DataRequest {
     OpenStream(StreamStart),
     /// Adds the payload to an open stream.
     ContinueStream(StreamChunk),
+    /// Decodes the payload and holds its events for a later append. Nodes of 0.2.0 reject it.
+    Preview(PreviewChunk),
+    /// Like [`Self::SortedAppend`], but sections may be previewed. Nodes of 0.2.0 reject it.
+    MixedAppend {
+        durability: Durability,
+        pieces: Vec<MixedSection>,
+    },
 }
 
 impl DataRequest {
@@ -259,6 +270,9 @@ impl DataRequest {
             }
             Self::SortedAppend { pieces, .. } => {
                 pieces.iter_mut().map(|(section, _)| &mut section.options).collect()
+            }
+            Self::MixedAppend { pieces, .. } => {
+                pieces.iter_mut().map(|piece| &mut piece.section.options).collect()
             }
             _ => Vec::new(),
         }
@@ -462,6 +476,7 @@ pub enum DataResponse {
     /// The ID of the new stream.
     StreamOpened(u64),
     Streamed(StreamProgress),
+    Previewed(PreviewOutline),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

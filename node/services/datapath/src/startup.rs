@@ -204,6 +204,7 @@ fn ingest(
         failed_over_at: Mutex::default(),
         quota: Mutex::default(),
         streams: Default::default(),
+        previews: Default::default(),
         archive: None,
     }
 }

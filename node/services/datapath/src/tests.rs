@@ -11,6 +11,7 @@ mod ledger;
 mod long_records;
 mod multi_source;
 mod parity;
+mod previews;
 mod streams;
 mod view;
 

@@ -2,12 +2,13 @@
 //!
 //! The sender decodes the log as a node would, to find record times and boundaries. Each request
 //! then holds whole records up to a given time, all with the same [`TimeSettings`]. A log that
-//! needs no merging can stay `undecoded` instead.
+//! needs no merging can stay `undecoded` instead, and any other can be `previewed` by a node.
 //!
 //! The buffer starts at the acknowledged position, `sent`. To *quarantine* a record is to count it
 //! as unreadable and keep an excerpt. A log that is out of order is first sent as a *sorted stream*
 //! of decoded events, and then *repeated* as it is, only to be counted and archived.
 
+mod previewed;
 mod resumption;
 mod undecoded;
 
@@ -20,6 +21,7 @@ use host::{END_BYTES, Fingerprint, read};
 use parsers::{Checkpoint, Decoder, DecoderOptions, TimeSettings};
 use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
+use previewed::PreviewState;
 use resumption::StreamBackoff;
 use std::collections::{BTreeMap, VecDeque};
 use undecoded::{Backlog, StreamState};
@@ -101,6 +103,12 @@ pub struct LogBuffer {
     /// Present while decoding is left to the node. All bytes are then in `backlog`.
     stream: Option<StreamState>,
     backoff: StreamBackoff,
+    /// Whether the last stream ended before a node had opened it.
+    was_stream_refused: bool,
+    /// Present while a node finds `ends` in place of `lookahead`.
+    preview: Option<PreviewState>,
+    /// `None` if previews are not allowed.
+    preview_backoff: Option<StreamBackoff>,
     /// Whether the log is a finished file, whose bytes pass through `backlog`.
     reads_ahead: bool,
     backlog: Backlog,
@@ -126,6 +134,9 @@ impl LogBuffer {
             sorted_batches: None,
             stream: None,
             backoff: StreamBackoff::default(),
+            was_stream_refused: false,
+            preview: None,
+            preview_backoff: None,
             reads_ahead: false,
             backlog: Backlog::default(),
         }
@@ -169,7 +180,20 @@ impl LogBuffer {
     }
 
     pub fn wants_more(&self) -> bool {
-        !self.ended && if self.reads_ahead { self.has_room_in_backlog() } else { self.has_room(0) }
+        !self.ended
+            && if self.uses_backlog() { self.has_room_in_backlog() } else { self.has_room(0) }
+    }
+
+    fn uses_backlog(&self) -> bool {
+        self.reads_ahead
+            || self.preview.is_some()
+            || !self.backlog.bytes.is_empty()
+            || self.backlog.end.is_some()
+    }
+
+    /// Returns the offset after the last known batch.
+    fn decoded_until(&self) -> u64 {
+        self.ends.back().map_or_else(|| self.sent.offset(), |end| end.offset)
     }
 
     /// Returns whether more should be decoded, given that the first `in_flight` bytes will leave.
@@ -179,7 +203,7 @@ impl LogBuffer {
 
     /// Returns whether there is anything to send.
     pub fn is_ready(&self) -> bool {
-        self.is_undecoded() || !self.ends.is_empty()
+        self.is_undecoded() || !self.ends.is_empty() || self.awaits_preview()
     }
 
     /// Returns whether the log has ended and all complete records are acknowledged.
@@ -228,7 +252,10 @@ impl LogBuffer {
 
     /// Appends bytes. Call it with one chunk each time the buffer [wants more](Self::wants_more).
     pub fn push(&mut self, bytes: &[u8]) {
-        if self.reads_ahead {
+        if let Some(preview) = &mut self.preview {
+            preview.is_idle = false;
+        }
+        if self.uses_backlog() {
             self.backlog.bytes.extend(bytes);
             self.decode_backlog();
         } else {
@@ -261,8 +288,11 @@ impl LogBuffer {
 
     /// Makes all complete records available for sending, even if their batch is not full.
     pub fn flush(&mut self) {
-        // During a stream, the decoder's unfinished batch refers to bytes that are gone.
-        if !self.is_undecoded() {
+        if let Some(preview) = &mut self.preview {
+            preview.is_idle = true;
+        }
+        // While a node decodes, the unfinished batch here refers to bytes that are gone.
+        if self.decodes_here() {
             self.decode_ahead(true);
         }
     }
@@ -337,8 +367,8 @@ impl LogBuffer {
         while !self.skipping
             && let Some(batch) = self.lookahead.next_batch(flush)
         {
-            // After a stream, the decoder starts before the acknowledged position.
-            if batch.end_offset <= self.sent.offset() {
+            // After a stream or a preview, the decoder starts with batches that are known.
+            if batch.end_offset <= self.decoded_until() {
                 continue;
             }
             let mut kinds = UntypedCounts::default();

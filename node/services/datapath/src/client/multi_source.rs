@@ -4,8 +4,9 @@
 //! passes that to `request`. A log's `ends` describe its buffered batches, oldest first.
 
 use super::LogBuffer;
+use super::previewing::uses_previews;
 use crate::limits::{MAX_PART_EVENTS, MAX_SOURCES_PER_REQUEST, PART_BYTES};
-use crate::message::{DataRequest, Durability, SourceSection, encode};
+use crate::message::{DataRequest, Durability, MixedSection, SectionForm, SourceSection, encode};
 use domain::Timestamp;
 use domain::limits::LATE_SECONDS;
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,14 +26,21 @@ pub fn request(
         let at = log.position();
         let section =
             SourceSection { source, options: log.options(now), at, length: length as u32 };
-        pieces.push((section, log.is_sorted()));
-        bytes.extend_from_slice(log.next_bytes(length)?);
+        let form = log.form();
+        pieces.push(MixedSection { section, form });
+        if !matches!(form, SectionForm::Previewed(_)) {
+            bytes.extend_from_slice(log.next_bytes(length)?);
+        }
     }
 
-    let request = if pieces.iter().any(|(_, is_sorted)| *is_sorted) {
-        DataRequest::SortedAppend { durability, pieces }
+    // The oldest request that can express the sections is the one that most nodes accept.
+    let request = if uses_previews(logs, lengths) {
+        DataRequest::MixedAppend { durability, pieces }
+    } else if pieces.iter().any(|piece| piece.form == SectionForm::Sorted) {
+        let mark = |piece: MixedSection| (piece.section, piece.form == SectionForm::Sorted);
+        DataRequest::SortedAppend { durability, pieces: pieces.into_iter().map(mark).collect() }
     } else {
-        let pieces = pieces.into_iter().map(|(section, _)| section).collect();
+        let pieces = pieces.into_iter().map(|piece| piece.section).collect();
         DataRequest::MultiAppend { durability, pieces }
     };
     encode(&request, &bytes).ok()

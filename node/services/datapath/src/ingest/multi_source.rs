@@ -7,28 +7,29 @@
 //! The payload is the concatenation of one *section* per source. An event's *weight* is its
 //! estimated size after decoding.
 
+use super::previews::Previews;
 use super::{Decoded, Ingest, acknowledged, check_names, ingest_span};
 use crate::limits::{APPEND_TIMEOUT, MAX_MESSAGE_BYTES, MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS};
-use crate::message::{DataResponse, Durability, SiteChoice, SourceSection};
+use crate::message::{DataResponse, Durability, MixedSection, SectionForm, SiteChoice};
 use crate::sorted::is_sorted_stream;
 use domain::Text;
+use parsers::DecoderOptions;
 use std::sync::Arc;
 use tokio::time::timeout;
 use tracing::Instrument as _;
 
 impl Ingest {
-    /// Decodes the records of all sources and has their events analyzed. A section marked `true`
-    /// holds sorted events.
+    /// Decodes the records of all sources and has their events analyzed.
     pub async fn append_many(
         self: &Arc<Self>,
         sender: &str,
         site: Option<SiteChoice>,
         durability: Durability,
-        pieces: Vec<(SourceSection, bool)>,
+        pieces: Vec<MixedSection>,
         bytes: &[u8],
     ) -> DataResponse {
         let parsers = self.rules.current().parsers().clone();
-        let sections = match decode_all(pieces, bytes, &parsers).await {
+        let sections = match decode_all(&self.previews, sender, pieces, bytes, &parsers).await {
             Ok(sections) => sections,
             Err(reason) => return DataResponse::Refused(reason),
         };
@@ -66,7 +67,9 @@ impl Ingest {
                 self.stats.quality.observe_log(sender, source, &decoded.batches);
                 self.stats.record_log(sender, source, is_replay, &decoded.tally(&rules));
             }
-            outcomes.push(acknowledged(&decoded.decoder, analyzed_by));
+            let mut outcome = acknowledged(&decoded.decoder, analyzed_by);
+            outcome.quarantined.extend_from_slice(&decoded.previewed_samples);
+            outcomes.push(outcome);
         }
         DataResponse::MultiAppend(outcomes)
     }
@@ -74,29 +77,40 @@ impl Ingest {
 
 /// Decodes each source. Fails unless all events would fit into a single message to one owner.
 async fn decode_all(
-    pieces: Vec<(SourceSection, bool)>,
+    previews: &Previews,
+    sender: &str,
+    pieces: Vec<MixedSection>,
     mut bytes: &[u8],
     parsers: &parsers::Parsers,
 ) -> Result<Vec<(Text, Decoded)>, String> {
-    check_names(pieces.iter().map(|(piece, _)| &piece.source))?;
+    check_names(pieces.iter().map(|piece| &piece.section.source))?;
     let too_large = || "request too large: send each source separately".to_owned();
     // A lone sorted section is exempt, because its batch cannot be divided. It has fit into the
     // request, and so fits into a message.
-    if bytes.len() > MAX_MESSAGE_BYTES && !matches!(pieces[..], [(_, true)]) {
+    let is_exempt = matches!(pieces[..], [MixedSection { form: SectionForm::Sorted, .. }]);
+    let declared: usize = pieces.iter().map(|piece| piece.section.length as usize).sum();
+    if declared.max(bytes.len()) > MAX_MESSAGE_BYTES && !is_exempt {
         return Err(too_large());
     }
 
     let mut sections = Vec::new();
     let mut events = 0;
     let mut weight = 0;
-    for (SourceSection { source, options, at, length }, is_sorted) in pieces {
-        let own = bytes.split_off(..length as usize).ok_or("payload is shorter than declared")?;
-        let options = parsers::DecoderOptions { parsers: parsers.clone(), ..options };
-        let decoded = if is_sorted {
-            Decoded::sorted(&options, at.as_deref(), own)?
-        } else {
-            // A section holds only complete records, so it is decoded as if it ended its source.
-            Decoded::decode(&source, options, at.as_deref(), own, true).await
+    for MixedSection { section, form } in pieces {
+        let at = section.at.as_deref();
+        let mut payload =
+            || bytes.split_off(..section.length as usize).ok_or("payload is shorter than declared");
+        let decoded = match form {
+            SectionForm::Raw => {
+                previews.discard(sender, &section.source);
+                let options = DecoderOptions { parsers: parsers.clone(), ..section.options };
+                // A section holds only complete records, so it is decoded as its source's end.
+                Decoded::decode(&section.source, options, at, payload()?, true).await
+            }
+            SectionForm::Sorted => Decoded::sorted(&section.options, at, payload()?)?,
+            SectionForm::Previewed(id) => {
+                previews.take(sender, id, &section, parsers).ok_or("the preview has ended")?
+            }
         };
 
         events +=
@@ -105,7 +119,7 @@ async fn decode_all(
         if events > MAX_PART_EVENTS || weight > MAX_MESSAGE_WEIGHT {
             return Err(too_large());
         }
-        sections.push((source, decoded));
+        sections.push((section.source, decoded));
     }
     Ok(sections)
 }

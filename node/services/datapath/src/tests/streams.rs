@@ -7,7 +7,7 @@ use coordination::control_log::tenants::Quotas;
 use host::Fingerprint;
 use parsers::DecoderOptions;
 
-const SITE: u32 = 65;
+pub const SITE: u32 = 65;
 
 /// Returns a cluster in which node 1 owns the site.
 fn two_nodes() -> TestCluster {
@@ -20,7 +20,18 @@ fn two_nodes() -> TestCluster {
     cluster
 }
 
-fn options() -> DecoderOptions {
+/// Returns a cluster in which node 1 owns the site, and node 3 the identity site.
+pub fn three_nodes() -> TestCluster {
+    let cluster = two_nodes();
+    {
+        let mut state = cluster.log.0.lock().unwrap();
+        state.nodes.insert(3, "eu".into());
+        state.owners.insert(64, 3);
+    }
+    cluster
+}
+
+pub fn options() -> DecoderOptions {
     DecoderOptions { reference_year: 2026, ..DecoderOptions::default() }
 }
 
@@ -74,12 +85,12 @@ fn file_buffer(source: &str, options: &DecoderOptions) -> LogBuffer {
 }
 
 /// Returns failed logins at one time. A kilobyte each fills parts with few events.
-fn long_lines(date: &str, count: usize) -> String {
+pub fn long_lines(date: &str, count: usize) -> String {
     let line = format!("{date} gate sshd[1]: Failed password for root from 10.1.0.7 port 22 ssh2");
     format!("{line:1023}\n").repeat(count)
 }
 
-fn operator(cluster: &TestCluster, name: &str) -> Arc<Transport> {
+pub fn operator(cluster: &TestCluster, name: &str) -> Arc<Transport> {
     cluster.transport(&Identity::operator("acme", name).unwrap())
 }
 
@@ -177,6 +188,45 @@ async fn restart_with_parts_in_flight_counts_each_event_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn stream_continues_at_the_next_owner_after_a_crash() {
+    let cluster = three_nodes();
+    let one = cluster.start(1).await;
+    let others = [cluster.start(2).await, cluster.start(3).await];
+    let transport = operator(&cluster, "me");
+    let text = long_lines("Jan 10 10:00:00", 12_000);
+    let mut sender = Sender::new(&transport, &["1", "2", "3"], text.as_bytes());
+    sender.log.allow_previews();
+
+    sender.send_until(|log| log.sent.offset() > 0).await;
+    let before_crash = sender.streamed;
+    one.kill().await;
+    cluster.log.0.lock().unwrap().owners.insert(SITE, 2);
+    sender.send_until(LogBuffer::is_done).await;
+    for node in others {
+        node.kill().await;
+    }
+
+    assert!((1..sender.streamed).contains(&before_crash), "both owners take a stream");
+    assert_eq!(sender.log.sent.analyzed_by, [(1, before_crash), (2, 12_000 - before_crash)].into());
+    assert!(cluster.analyzed(&[1]).values().sum::<u64>() >= before_crash);
+    assert_eq!(cluster.analyzed(&[2]).values().sum::<u64>(), 12_000 - before_crash);
+}
+
+#[test]
+fn flush_during_a_stream_ignores_the_unfinished_batch_of_the_sender() {
+    let mut log = file_buffer("auth", &options());
+    log.stop_streaming();
+    log.push(long_lines("Jan 10 10:00:00", 3).as_bytes());
+    log.resume_stream(None);
+    log.flush();
+    assert_eq!(log.next_time(), None);
+
+    log.stop_streaming();
+    log.flush();
+    assert_eq!(log.next_chunk(None).len(), 3 * 1_024);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn repeating_log_is_counted_but_not_analyzed() {
     let cluster = two_nodes();
     let nodes = [cluster.start(1).await, cluster.start(2).await];
@@ -265,11 +315,15 @@ async fn tenant_streams_unless_its_quota_is_low() {
     }
 }
 
+pub async fn call_once(transport: &Transport, request: &DataRequest, bytes: &[u8]) -> DataResponse {
+    let body = message::encode(request, bytes).unwrap();
+    lane::call_encoded(transport, "1", 1, body, HANG_TIMEOUT).await.unwrap()
+}
+
 /// Sends a request to node 1, and repeats it while that node is starting.
-async fn call(transport: &Transport, request: &DataRequest) -> DataResponse {
-    let peer = cluster::topology::Peer { node: 1, region: "eu".into(), address: "1".into() };
+pub async fn call(transport: &Transport, request: &DataRequest, bytes: &[u8]) -> DataResponse {
     for () in attempts() {
-        match lane::call(transport, &peer, request, HANG_TIMEOUT).await.unwrap() {
+        match call_once(transport, request, bytes).await {
             DataResponse::Retry(_) => tokio::time::sleep(limits::RETRY_DELAY).await,
             response => return response,
         }
@@ -285,16 +339,16 @@ async fn stream_accepts_only_the_next_bytes_of_its_sender() {
     let bob = operator(&cluster, "bob");
     let start =
         StreamStart { source: "auth".into(), options: options().into(), at: None, until: None };
-    let opened = call(&ann, &DataRequest::OpenStream(start)).await;
+    let opened = call(&ann, &DataRequest::OpenStream(start), &[]).await;
     let DataResponse::StreamOpened(stream) = opened else { panic!("{opened:?}") };
     let chunk = |source: &str, offset| {
         let source = source.into();
         DataRequest::ContinueStream(StreamChunk { stream, source, offset, end: None })
     };
 
-    assert!(matches!(call(&bob, &chunk("auth", 0)).await, DataResponse::Refused(_)));
-    assert!(matches!(call(&ann, &chunk("mail", 0)).await, DataResponse::Refused(_)));
-    assert!(matches!(call(&ann, &chunk("auth", 9)).await, DataResponse::Refused(_)));
-    assert!(matches!(call(&ann, &chunk("auth", 0)).await, DataResponse::Streamed(_)));
+    assert!(matches!(call(&bob, &chunk("auth", 0), &[]).await, DataResponse::Refused(_)));
+    assert!(matches!(call(&ann, &chunk("mail", 0), &[]).await, DataResponse::Refused(_)));
+    assert!(matches!(call(&ann, &chunk("auth", 9), &[]).await, DataResponse::Refused(_)));
+    assert!(matches!(call(&ann, &chunk("auth", 0), &[]).await, DataResponse::Streamed(_)));
     node.kill().await;
 }

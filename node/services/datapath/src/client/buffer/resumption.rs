@@ -15,7 +15,7 @@ const WORTHWHILE_BYTES: u64 = 2 * STREAM_PART_BYTES;
 /// The most bytes between two attempts, which then add about one percent to the decoding.
 const MAX_PAUSE_BYTES: u64 = 256 << 20;
 
-/// The pause between streams, which doubles with each one that was not worthwhile.
+/// The pause between streams or previews, which doubles with each one that was not worthwhile.
 #[derive(Default)]
 pub(super) struct StreamBackoff {
     pause_bytes: u64,
@@ -24,6 +24,10 @@ pub(super) struct StreamBackoff {
 }
 
 impl StreamBackoff {
+    pub const fn is_over(&self, offset: u64) -> bool {
+        offset >= self.resume_at
+    }
+
     /// Notes the end of a stream, whose node had received `unacknowledged` further bytes.
     pub fn record(&mut self, acknowledged: Range<u64>, unacknowledged: u64) {
         if acknowledged.end >= acknowledged.start + WORTHWHILE_BYTES {
@@ -37,11 +41,19 @@ impl StreamBackoff {
 impl LogBuffer {
     /// Returns whether the records up to the time `until` should be streamed.
     pub(crate) fn can_resume_stream(&self, until: Option<Timestamp>) -> bool {
+        // Another refusal would waste the events that the preview holds.
+        let keeps_preview = self.preview.is_some() && self.was_stream_refused;
         self.reads_ahead
-            && !self.ended
-            && self.backlog.end.is_none()
-            && self.sent.offset() >= self.backoff.resume_at
+            && !keeps_preview
+            && self.backoff.is_over(self.sent.offset())
             && until.is_none_or(|until| self.has_enough_before(until))
+            && self.can_change_decoder()
+    }
+
+    /// Returns whether more of the log follows, which a node's new decoder would read correctly.
+    pub(super) fn can_change_decoder(&self) -> bool {
+        !self.ended
+            && self.backlog.end.is_none()
             && self.ends.iter().all(|end| self.has_plain_clock(end))
     }
 

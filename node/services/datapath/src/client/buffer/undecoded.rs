@@ -21,7 +21,7 @@ pub(super) struct Backlog {
 }
 
 impl Backlog {
-    fn copy(&self, range: Range<usize>) -> Vec<u8> {
+    pub fn copy(&self, range: Range<usize>) -> Vec<u8> {
         let (front, back) = self.bytes.as_slices();
         let in_front = range.start.min(front.len())..range.end.min(front.len());
         let in_back = range.start - in_front.start..range.end - in_front.end;
@@ -29,7 +29,7 @@ impl Backlog {
     }
 
     /// Removes and returns up to `limit` bytes.
-    fn take(&mut self, limit: usize) -> Vec<u8> {
+    pub fn take(&mut self, limit: usize) -> Vec<u8> {
         let bytes = self.copy(0..limit.min(self.bytes.len()));
         self.bytes.drain(..bytes.len());
         bytes
@@ -61,14 +61,19 @@ impl LogBuffer {
         self.resume_stream(None);
     }
 
-    /// Returns the buffered records to the backlog, for a stream up to the time `until`.
-    pub(crate) fn resume_stream(&mut self, until: Option<Timestamp>) {
+    /// Returns the buffered records to the backlog.
+    pub(super) fn return_to_backlog(&mut self) {
+        self.preview = None;
         self.sent.at = self.position().map(|at| *at);
         self.ends.clear();
         let mut bytes = VecDeque::from(std::mem::take(&mut self.buffer));
         bytes.append(&mut self.backlog.bytes);
         self.backlog.bytes = bytes;
+    }
 
+    /// Starts a stream from the acknowledged position up to the time `until`.
+    pub(crate) fn resume_stream(&mut self, until: Option<Timestamp>) {
+        self.return_to_backlog();
         self.stream = Some(StreamState {
             id: None,
             start: self.sent.at.clone(),
@@ -81,7 +86,9 @@ impl LogBuffer {
     }
 
     pub(super) fn has_room_in_backlog(&self) -> bool {
-        let received = self.stream.as_ref().map_or(0, |stream| stream.received);
+        let streamed = self.stream.as_ref().map(|stream| stream.received);
+        let previewed = self.preview.as_ref().map(|preview| preview.received);
+        let received = streamed.or(previewed).unwrap_or(0);
         self.backlog.end.is_none() && self.backlog.bytes.len() - received < CHUNK_BYTES
     }
 
@@ -101,6 +108,10 @@ impl LogBuffer {
 
     pub(crate) const fn is_undecoded(&self) -> bool {
         self.stream.is_some()
+    }
+
+    pub(super) const fn decodes_here(&self) -> bool {
+        self.stream.is_none() && self.preview.is_none()
     }
 
     pub(crate) const fn set_stream_id(&mut self, id: u64) {
@@ -165,6 +176,7 @@ impl LogBuffer {
     pub(crate) fn fall_back(&mut self) {
         let Some(stream) = &self.stream else { return };
         let unacknowledged = (stream.received - stream.acknowledged) as u64;
+        self.was_stream_refused = stream.id.is_none();
         self.backoff.record(stream.from..self.sent.offset(), unacknowledged);
         self.stop_streaming();
     }
@@ -189,7 +201,7 @@ impl LogBuffer {
         while self.can_decode_backlog(0) {
             self.decode_backlog_chunk();
         }
-        if !self.is_undecoded()
+        if self.decodes_here()
             && self.backlog.bytes.is_empty()
             && let Some(end) = self.backlog.end.take()
         {
@@ -199,7 +211,7 @@ impl LogBuffer {
 
     /// Returns whether the buffer wants bytes of the backlog, apart from `in_flight` of its own.
     pub(crate) fn can_decode_backlog(&self, in_flight: usize) -> bool {
-        !self.is_undecoded() && !self.backlog.bytes.is_empty() && self.has_room(in_flight)
+        self.decodes_here() && !self.backlog.bytes.is_empty() && self.has_room(in_flight)
     }
 
     pub(crate) fn decode_backlog_chunk(&mut self) {

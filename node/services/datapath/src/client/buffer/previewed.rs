@@ -1,0 +1,157 @@
+//! The state of a log whose batches a node finds, in a [preview](crate::client::previewing).
+//!
+//! Bytes stay in the backlog until the node reports their batch, and then move to the buffer as if
+//! they had been decoded here. The sender's own decoder can take over after any batch.
+
+use super::resumption::StreamBackoff;
+use super::{BatchEnd, LogBuffer, aligned_decoder};
+use crate::limits::CHUNK_BYTES;
+use crate::message::{BatchOutline, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm};
+use domain::Timestamp;
+use parsers::{Checkpoint, TimeSettings};
+
+pub(super) struct PreviewState {
+    /// `None` until a node has answered.
+    id: Option<u64>,
+    /// The offset at which the preview began.
+    from: u64,
+    /// The settings of all batches. The node refuses any others.
+    settings: TimeSettings,
+    /// The bytes of the backlog that the node has received.
+    pub received: usize,
+    /// Whether the input has nothing more for now.
+    pub is_idle: bool,
+    /// Whether the node has reported all complete records that it has received.
+    is_flushed: bool,
+    /// The last batch and its position. A decoder that takes over reads it first, because a clock
+    /// change shows only against earlier times.
+    last_batch: Vec<u8>,
+    last_start: Option<Checkpoint>,
+}
+
+impl LogBuffer {
+    /// Leaves the decoding to the node, where possible, even while the log is sent in appends.
+    pub fn allow_previews(&mut self) {
+        self.preview_backoff = Some(StreamBackoff::default());
+    }
+
+    pub(crate) fn form(&self) -> SectionForm {
+        match self.preview.as_ref().and_then(|preview| preview.id) {
+            Some(id) => SectionForm::Previewed(id),
+            None if self.is_sorted() => SectionForm::Sorted,
+            None => SectionForm::Raw,
+        }
+    }
+
+    /// Starts a preview at the acknowledged position, if the log is long enough to gain from one.
+    pub(crate) fn try_start_preview(&mut self) {
+        let from = self.sent.offset();
+        let is_due = self.preview.is_none()
+            && self.preview_backoff.as_ref().is_some_and(|backoff| backoff.is_over(from))
+            && from + self.buffer.len() as u64 >= CHUNK_BYTES as u64
+            && self.can_change_decoder();
+        let Some(settings) = self.next_settings().filter(|_| is_due) else { return };
+
+        self.return_to_backlog();
+        self.preview = Some(PreviewState {
+            id: None,
+            from,
+            settings,
+            received: 0,
+            // The caller has filled the log, so only an idle input leaves it short of a chunk.
+            is_idle: self.backlog.bytes.len() < CHUNK_BYTES,
+            is_flushed: true,
+            last_batch: Vec::new(),
+            last_start: self.sent.at.clone(),
+        });
+    }
+
+    /// Returns whether the node should decode more, given that `in_flight` bytes will leave.
+    pub(crate) fn wants_preview(&self, in_flight: usize) -> bool {
+        self.preview.as_ref().is_some_and(|preview| {
+            let has_input = self.backlog.bytes.len() > preview.received
+                || self.backlog.end.is_some()
+                || (preview.is_idle && !preview.is_flushed);
+            has_input && self.has_room(in_flight)
+        })
+    }
+
+    /// Returns whether the time of the next records is unknown until the node has decoded more.
+    pub(crate) fn awaits_preview(&self) -> bool {
+        self.ends.is_empty() && self.wants_preview(0)
+    }
+
+    /// Returns the header of the next preview request.
+    pub(crate) fn preview_chunk(&mut self, now: Timestamp) -> Option<PreviewChunk> {
+        let options = self.options(now);
+        let preview = self.preview.as_ref()?;
+        let offset = self.decoded_until() + preview.received as u64;
+        let is_last = self.backlog.bytes.len() - preview.received <= CHUNK_BYTES;
+        Some(PreviewChunk {
+            source: self.source.as_str().into(),
+            position: preview.id.map_or_else(
+                || PreviewPosition::Start(self.position()),
+                |preview| PreviewPosition::Continue { preview, offset },
+            ),
+            utc_offset_seconds: preview.settings.options(&options).utc_offset_seconds,
+            options: options.into(),
+            flush: is_last && preview.is_idle,
+            end: self.backlog.end.filter(|_| is_last),
+        })
+    }
+
+    /// Returns the payload of the next preview request.
+    pub(crate) fn preview_bytes(&self) -> Vec<u8> {
+        let start = self.preview.as_ref().map_or(0, |preview| preview.received);
+        self.backlog.copy(start..self.backlog.bytes.len().min(start + CHUNK_BYTES))
+    }
+
+    /// Applies the response to a chunk of `length` bytes.
+    pub(crate) fn apply_outline(&mut self, length: usize, outline: PreviewOutline) {
+        let Some(preview) = &mut self.preview else { return };
+        preview.id = Some(outline.preview);
+        preview.received += length;
+        let is_last = preview.received == self.backlog.bytes.len();
+        preview.is_flushed = is_last && preview.is_idle;
+        preview.last_start = Some(preview.settings.position(&outline.last_start));
+
+        let settings = Some(preview.settings);
+        for batch in outline.batches {
+            let BatchOutline { end_offset: offset, events, start_time, latest, kinds } = batch;
+            let start = self.sent.offset() + self.buffer.len() as u64;
+            let batch_len = (offset.saturating_sub(start) as usize).min(preview.received);
+            preview.received -= batch_len;
+            preview.last_batch = self.backlog.take(batch_len);
+            self.buffer.extend_from_slice(&preview.last_batch);
+            self.ends.push_back(BatchEnd { offset, events, start_time, latest, settings, kinds });
+        }
+
+        if is_last && self.backlog.end.take().is_some() {
+            // The remainder is an incomplete record, which the caller reports.
+            self.buffer.extend(self.backlog.take(preview.received));
+            preview.received = 0;
+            preview.is_flushed = true;
+            self.ended = true;
+        }
+    }
+
+    /// Ends a preview, and postpones the next. The known batches remain, and are sent raw.
+    pub(crate) fn stop_preview(&mut self) {
+        let Some(preview) = self.preview.take() else { return };
+        if self.ended {
+            return;
+        }
+        let previewed = preview.from..self.decoded_until();
+        if let Some(backoff) = &mut self.preview_backoff {
+            backoff.record(previewed, preview.received as u64);
+        }
+
+        self.lookahead = aligned_decoder(&self.options, preview.last_start.as_ref());
+        self.lookahead.push(&preview.last_batch);
+        self.decode_ahead(true);
+        self.decode_backlog();
+        if preview.is_idle {
+            self.flush();
+        }
+    }
+}

@@ -1,0 +1,200 @@
+//! Decodes the chunks of a preview into batches that can be appended one by one.
+//!
+//! The sender must be able to resend any batch raw, and to continue after it with a new decoder. So
+//! every batch has to fit into a request, have the time settings of the first, and contain an event
+//! against which a later clock change shows. Anything else ends the preview.
+
+use crate::ingest::{Decoded, noting_decoder, untyped_counts};
+use crate::limits::{CHUNK_BYTES, MAX_PART_EVENTS, PART_BYTES};
+use crate::message::{BatchOutline, LogEnd, quarantine_samples};
+use crate::zone::is_near_transition;
+use archive::PositionedBatch;
+use domain::Event;
+use domain::limits::MAX_BATCH_EVENTS;
+use parsers::{Checkpoint, Decoder, DecoderOptions, RecordNotes, Rejection, TimeSettings};
+use pipeline::parallel_decoding;
+use pipeline::reader::QuarantineSample;
+use std::slice;
+use std::sync::Arc;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// A decoded batch that waits for its append.
+pub(super) struct HeldBatch {
+    pub positioned: PositionedBatch,
+    pub end: Checkpoint,
+    weight: usize,
+    rejections: Vec<Rejection>,
+    samples: Vec<QuarantineSample>,
+    notes: RecordNotes,
+    _memory: OwnedSemaphorePermit,
+}
+
+impl HeldBatch {
+    pub fn outline(&self) -> BatchOutline {
+        let batch = &self.positioned.batch;
+        BatchOutline {
+            end_offset: batch.end_offset,
+            events: batch.events.len(),
+            start_time: batch.merge_time(),
+            latest: batch.latest(),
+            kinds: untyped_counts(slice::from_ref(&self.positioned)),
+        }
+    }
+
+    pub fn add_to(self, decoded: &mut Decoded) {
+        decoded.batches.push(self.positioned);
+        decoded.weight += self.weight;
+        decoded.rejections.extend(self.rejections);
+        decoded.previewed_samples.extend(self.samples);
+        decoded.notes.append(self.notes);
+    }
+}
+
+pub(super) struct PreviewDecoder {
+    decoder: Decoder,
+    options: DecoderOptions,
+    /// The offset of local times that the sender assumes.
+    utc_offset_seconds: i32,
+    first_settings: Option<TimeSettings>,
+    /// The offset after the last byte received.
+    received: u64,
+    is_flushing: bool,
+    /// The number of quarantine samples in earlier batches.
+    reported_samples: usize,
+}
+
+impl PreviewDecoder {
+    pub fn new(options: DecoderOptions, at: Option<&Checkpoint>, utc_offset_seconds: i32) -> Self {
+        let mut decoder = noting_decoder(options.clone(), at);
+        decoder.align_batches();
+        Self {
+            received: decoder.checkpoint().offset,
+            decoder,
+            options,
+            utc_offset_seconds,
+            first_settings: None,
+            is_flushing: false,
+            reported_samples: 0,
+        }
+    }
+
+    pub const fn received(&self) -> u64 {
+        self.received
+    }
+
+    pub const fn checkpoint(&self) -> &Checkpoint {
+        self.decoder.checkpoint()
+    }
+
+    pub fn log(&self, source: &str) {
+        parallel_decoding::log(source, &self.decoder);
+    }
+
+    /// Follows the sender's date, unless a year was configured.
+    pub const fn adopt_reference_date(&mut self, options: &DecoderOptions) {
+        if options.not_after.is_some() {
+            self.decoder.set_reference_year(options.reference_year, options.not_after);
+        }
+    }
+
+    /// Adds the next bytes. Returns `None` if they are too many.
+    pub async fn push(&mut self, bytes: &[u8], end: Option<LogEnd>) -> Option<()> {
+        if bytes.len() > CHUNK_BYTES {
+            return None;
+        }
+        self.received = self.received.checked_add(bytes.len() as u64)?;
+        parallel_decoding::push(&mut self.decoder, bytes).await;
+        if end == Some(LogEnd::Whole) {
+            self.decoder.finish();
+        }
+        self.is_flushing = end.is_some();
+        Some(())
+    }
+
+    /// Ends the last batch of the bytes so far, even if it is not full.
+    pub const fn request_flush(&mut self) {
+        self.is_flushing = true;
+    }
+
+    /// Returns the complete batches, or `None` if the preview cannot go on.
+    pub fn take_batches(&mut self, memory: &Arc<Semaphore>) -> Option<Vec<HeldBatch>> {
+        let mut batches = Vec::new();
+        let mut start = self.checkpoint().offset;
+        while let Some(batch) = self.decoder.next_batch(self.is_flushing) {
+            let positioned = PositionedBatch { batch, start };
+            start = positioned.batch.end_offset;
+            // The outlines must fit into a response.
+            if batches.len() == MAX_PART_EVENTS || !self.accept(&positioned) {
+                return None;
+            }
+            batches.push(self.hold(positioned, memory)?);
+        }
+
+        // The notes on the unfinished batch are not charged to `memory`.
+        (self.decoder.rejections_after_checkpoint() <= MAX_BATCH_EVENTS as u64).then_some(batches)
+    }
+
+    fn accept(&mut self, PositionedBatch { batch, start }: &PositionedBatch) -> bool {
+        let Some((time, settings)) = batch.merge_time().zip(self.decoder.time_settings()) else {
+            return false;
+        };
+        batch.end_offset - start <= PART_BYTES as u64
+            && settings == *self.first_settings.get_or_insert(settings)
+            && settings.options(&self.options).utc_offset_seconds == self.utc_offset_seconds
+            && !self.options.zone.as_ref().is_some_and(|zone| is_near_transition(zone, time))
+    }
+
+    /// Adds the decoder's notes to the batch that it has just returned, if `memory` allows.
+    fn hold(&mut self, positioned: PositionedBatch, memory: &Arc<Semaphore>) -> Option<HeldBatch> {
+        let PositionedBatch { batch, start } = &positioned;
+        let rejections = self.decoder.take_rejections();
+        // The notes on many rejected records stay compact only if a request is decoded at once.
+        if rejections.len() > batch.events.len() {
+            return None;
+        }
+
+        let notes = self.decoder.take_notes();
+        let repeats = notes.rejected.iter().filter_map(|record| record.repeat.as_deref());
+        let repeats_weight: usize = repeats.map(parsers::weight).sum();
+        let weight: usize = batch.events.iter().map(parsers::weight).sum();
+        let records = batch.events.capacity() + rejections.len();
+        let raw_bytes = (batch.end_offset - start) as usize;
+        let fixed_size = size_of::<HeldBatch>() + records * size_of::<Event>();
+        let size = fixed_size + weight + repeats_weight + raw_bytes;
+        let permit = Arc::clone(memory).try_acquire_many_owned(size.try_into().ok()?).ok()?;
+
+        // The decoder lists its samples from the start of the preview.
+        let samples = quarantine_samples(&self.decoder).split_off(self.reported_samples);
+        self.reported_samples += samples.len();
+        Some(HeldBatch {
+            positioned,
+            end: self.checkpoint().clone(),
+            weight,
+            rejections,
+            samples,
+            notes,
+            _memory: permit,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn held_batches_take_memory_until_they_are_dropped() {
+        let decode = async |memory: &Arc<Semaphore>| {
+            let mut decoder = PreviewDecoder::new(DecoderOptions::default(), None, 0);
+            decoder.push(b"{\"ts\":1767600000.0,\"a\":1}\n", Some(LogEnd::Whole)).await?;
+            decoder.take_batches(memory)
+        };
+        let memory = Arc::new(Semaphore::new(1 << 20));
+        let held = decode(&memory).await.unwrap();
+        memory.forget_permits(usize::MAX);
+
+        assert!(decode(&memory).await.is_none());
+        drop(held);
+        assert!(decode(&memory).await.is_some());
+    }
+}
