@@ -341,9 +341,8 @@ fn priority_notes(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
         }
         @if let Some(next) = targets.deadlines(case.incident).next() {
             p.lede {
-                "The target to " (next.milestone.name()) " it "
-                @if now > next.due_at { b { "was missed" } " at " } @else { "is " }
-                (time_tag(next.due_at, now)) "."
+                @if now > next.due_at { b { "Overdue: " } } @else { "Due: " }
+                (next.milestone.name()) " by " (time_tag(next.due_at, now)) " UTC."
             }
         }
     }

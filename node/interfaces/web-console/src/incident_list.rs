@@ -271,7 +271,7 @@ fn filters(request: &PageRequest, incidents: &[&IncidentRecord]) -> Markup {
             label.query {
                 (icon("find", "")) span.sr { "Search" }
                 input type="search" name="q" data-filter value=(request.param("q"))
-                    placeholder="mimikatz  user=ann  severity>=high  tag:phishing  last:24h";
+                    placeholder="e.g. mimikatz  user=ann  severity>=high  tag:phishing  last:24h";
             }
             nav.chips aria-label="Severity" {
                 @for severity in Severity::ALL.into_iter().rev() { (chip(severity)) }

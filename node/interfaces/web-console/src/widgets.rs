@@ -152,7 +152,7 @@ pub fn error_panel(id: &str, error: Option<&str>) -> Markup {
 pub fn reason_field(example: &str) -> Markup {
     html! {
         label.field {
-            span { "Reason (recorded in the audit log)" }
+            span { "Reason (required for the audit log)" }
             input name="reason" required maxlength="120" placeholder={ "e.g. " (example) };
         }
     }

@@ -199,7 +199,8 @@ pub fn histogram(counts: &[(i64, u64)], interval: i64, link: impl Fn(i64) -> Str
         }
     };
 
-    let unit = format!("Events per {}", formatting::duration(interval as f64));
+    let length = super::coarse_duration(std::time::Duration::from_secs(interval.unsigned_abs()));
+    let unit = format!("Events per {length}");
     let times = [at(*first), at(last + interval)];
     let total: u64 = counts.iter().map(|(_, count)| count).sum();
     let description = format!("{total} events from {} to {}", times[0], times[1]);
