@@ -18,14 +18,14 @@ from records import send
 from response_lab import Attack, BreakIn, Cloud, StolenKey, isolate, shipper
 
 # Per attack and path. Only 32 automatic runs may start in an hour.
-TRIALS = 10
+TRIALS = int(os.environ.get("WATCHFIRE_TRIALS", "10"))
 STEP_SECS = 0.1
 MAX_ATTACK_SECS = 120
 
 # Assumed, not measured: the time from an incident's appearance until a person starts the playbook.
 HUMAN_DELAY_MINUTES = [1, 15, 60]
 
-SELECTOR_TRIALS = 80
+SELECTOR_TRIALS = int(os.environ.get("WATCHFIRE_SELECTOR_TRIALS", "80"))
 SEED = 1
 EXTENSION = "extension-definition--79df7a37-4a48-4824-8baa-5382a5415bc2"
 
@@ -244,4 +244,5 @@ def run(cluster: Cluster) -> None:
     timed = range(100, 100 + 2 * TRIALS)
     compare_paths(cluster, cloud, [BreakIn(number) for number in timed])
     compare_paths(cluster, cloud, [StolenKey(cloud, number) for number in timed])
-    compare_choices(cluster, [BreakIn(timed.stop + number) for number in range(SELECTOR_TRIALS)])
+    if SELECTOR_TRIALS:
+        compare_choices(cluster, [BreakIn(timed.stop + number) for number in range(SELECTOR_TRIALS)])

@@ -1,0 +1,1 @@
+"""The benchmarks: `cli` runs the modules of `sections`, and the other modules support them."""

@@ -1,0 +1,1 @@
+"""One module per section. Each has a function `measure`, which yields its tables."""

@@ -1,0 +1,38 @@
+"""Kills a site's owner, and times the acknowledgement of the site's next events."""
+
+import os
+import signal
+from collections.abc import Iterator
+from statistics import median
+
+from suite.cluster import up
+from suite.context import Context, extract
+from suite.page import Table, at_most
+from suite.timing import timed
+
+# By the round-trip time between regions, in milliseconds.
+GOAL_SECONDS = {0: 5, 80: 10}
+
+
+def time_takeover(context: Context, round_trip: int) -> float:
+    send = "send --site eu --again --quiet"
+    with up(context, f"--wan {round_trip}ms") as nodes:
+        output = context.watchfire(send, "before/conn.log")
+        owner = nodes[extract(r" on (\w+-\d+)", output)[1]]
+        context.watchfire("cluster wait")
+
+        os.kill(owner.pid, signal.SIGKILL)
+        return timed(lambda: context.watchfire(send, "after/conn.log")).wall
+
+
+def measure(context: Context) -> Iterator[Table]:
+    start = 1_767_600_000
+    context.watchfire(f"generate --out before --hosts 1000 --hours 0.1 --start {start}")
+    context.watchfire(f"generate --out after --hours 0.01 --start {start + 360}")
+
+    table = Table("failover", ["Round trip between regions", "Kills", "Median", "Maximum", "Goal"])
+    for round_trip, goal in GOAL_SECONDS.items():
+        times = [time_takeover(context, round_trip) for _ in range(context.rounds)]
+        cells = [at_most(seconds, goal, "{:.1f} s") for seconds in (median(times), max(times))]
+        table.add(f"{round_trip} ms", len(times), *cells, f"{goal} s")
+    yield table
