@@ -53,6 +53,7 @@ python_tests! {
     evidence,
     content_packs,
     edge_node,
+    one_server,
     tenants,
     tenant_isolation,
     #[ignore = "a benchmark"]

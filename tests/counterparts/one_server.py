@@ -1,0 +1,159 @@
+"""Follows `docs/guides/one-server.md` from the `.deb`, with real systemd, rsyslog and nftables."""
+
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+from harness import HERE, Cluster, require
+from machines import Machine, Network, private_network
+from manual import example
+
+ATTACKER = "203.0.113.7"
+CONSOLE = "https://192.0.2.10:8300"
+CURL = "curl --silent --show-error --fail --cacert console.pem"
+HAS_INCIDENT = f"watchfire incidents list | grep -F {ATTACKER}"
+CHECKSUMS = "sha256sum /etc/watchfire*/*"
+
+
+def guide(heading: str, replacements: dict[str, str] | None = None) -> str:
+    return example("guides/one-server.md", heading, replacements or {})
+
+
+def find(pattern: str, text: str) -> str:
+    found = re.search(pattern, text)
+    assert found, text
+    return found[1]
+
+
+def wait_for_events(server: Machine, text: str, count: int) -> None:
+    server.wait_for(f"""watchfire search '"{text}" | count' --output csv | grep -w ^{count}""")
+
+
+def check_refusals(server: Machine) -> None:
+    server.run("dpkg --install watchfire_*.deb")
+    server.refuses("runuser -u nobody watchfire setup", "needs root")
+    server.refuses("unshare --mount sh -c 'mount -t tmpfs none /run; watchfire setup'",
+                   "needs systemd")
+    server.refuses("watchfire setup --address https://siem", "expected a host name")
+    server.refuses("watchfire setup --syslog-port 8300", "choose another with --syslog-port")
+    server.refuses("touch /etc/watchfire/eu-1.toml; watchfire setup", "another installation")
+    assert server.run("rm /etc/watchfire/eu-1.toml; ls /etc/watchfire") == ""
+    server.refuses("watchfire setup --join wrong", "token")
+
+
+def install(server: Machine, sender: Machine) -> None:
+    # A directory in the way of a temporary file interrupts `setup` before and after it has
+    # written the configuration.
+    for obstacle in ["/etc/watchfire/server.new", "/etc/systemd/system/watchfire-journal.new"]:
+        server.refuses(f"mkdir {obstacle}; watchfire setup", "exists")
+        server.run(f"rmdir {obstacle}")
+
+    server.run("logger written before setup")
+    link = find(f"({CONSOLE}/\\S+)", server.run(guide("Install")))
+    shutil.copy(server.path("/etc/watchfire/console.pem"), sender.path("/srv"))
+    sender.run(f"{CURL} '{link}'")
+    wait_for_events(server, "written before setup", 1)
+    assert f"{CONSOLE}/" in server.run(guide("Sign in"))
+    assert "journal.json" not in server.run("watchfire cluster status")
+    assert "secrets" in server.run("watchfire vault status")
+    server.refuses("runuser -u nobody watchfire incidents list", "with `sudo`")
+    server.refuses("runuser -u watchfire cat /etc/watchfire-admin/ca.key", "Permission denied")
+
+    before = server.run(CHECKSUMS)
+    assert "Keeping the existing" in server.run("watchfire setup --console-port 9000")
+    assert server.run(CHECKSUMS) == before
+
+
+def block_and_undo(server: Machine, sender: Machine) -> None:
+    server.run(guide("Allow blocking"))
+    connect = f"{CURL} --connect-timeout 2 --interface {ATTACKER} {CONSOLE}/livez"
+    sender.run(f"ip address add {ATTACKER}/32 dev eth0")
+    sender.wait_for(connect)
+
+    run_id = find(r"run (\S+) started", server.run(guide("Block the attacker")))
+    server.wait_for(f"nft list ruleset | grep -F {ATTACKER}")
+    sender.refuses(connect, "(28)")  # a timeout
+    server.run(guide("Undo the block", {"RUN": run_id}))
+    sender.wait_for(connect)
+
+
+def restart(server: Machine) -> None:
+    server.run("systemctl kill --signal KILL watchfire@server; sleep 1; logger written while down")
+    wait_for_events(server, "written while down", 1)
+
+    server.crash()
+    server.boot()
+    server.run("logger written after boot")
+    for text in ["written after boot", "written while down", "written before setup"]:
+        wait_for_events(server, text, 1)
+    server.wait_for(HAS_INCIDENT)
+
+    server.run("journalctl --unit watchfire@server | grep 'is a member'")
+    assert "is a member" not in server.run("cat /var/lib/watchfire-journal/*")
+
+
+def join(server: Machine, machine: Machine, script: str) -> None:
+    invitation = server.spawn(guide("Invite a server", {"server-2": machine.name}))
+    assert invitation.stdout
+    token = next(line.split()[-1] for line in invitation.stdout if "watchfire join" in line)
+    machine.run(script.replace("TOKEN", token))
+    assert invitation.wait(timeout=60) == 0
+
+
+def grow(network: Network, server: Machine, package: Path) -> None:
+    # Only sealed records are copied to other nodes, by default after 15 minutes.
+    server.run(r"printf '[archive]\nseal_secs = 2\n' >> /etc/watchfire/server.toml")
+    server.run(guide("Open the first server to the others"))
+    second = network.boot("server-2", "192.0.2.11")
+    shutil.copy(package, second.path("/srv"))
+    join(server, second, guide("Join with the token"))
+
+    # As after `cargo install`: a binary in a home directory, without a unit or a user.
+    third = network.boot("server-3", "192.0.2.12")
+    shutil.copy(server.path("/usr/bin/watchfire"), third.path("/srv"))
+    join(server, third, "mv watchfire ~; umask 077; ~/watchfire setup --join TOKEN")
+    server.wait_for(guide("Check the cluster"))
+    server.wait_for("watchfire cluster members | grep -c 'server-.*voter' | grep -x 3")
+
+    # The number of its records without a second copy.
+    server.wait_for("watchfire cluster status | grep -x 'server-1 *0'")
+    server.run("watchfire cluster wait; systemctl stop watchfire@server")
+    third.run("logger written on the third")
+    wait_for_events(server, "written on the third", 1)
+    wait_for_events(server, "Failed password for root", 30)
+    server.wait_for(HAS_INCIDENT)
+    server.wait_for("watchfire access invite bob")
+
+
+def uninstall(server: Machine) -> None:
+    server.run(guide("Uninstall"))
+    assert "Keeping the existing" in server.run(guide("Install"))
+    server.wait_for("systemctl is-active watchfire-journal")
+
+    server.run(guide("Uninstall") + guide("Delete the data and keys"))
+    assert server.run("find /etc /var/lib -maxdepth 4 -name 'watchfire*'") == ""
+
+
+def run(cluster: Cluster) -> None:
+    require("systemctl", "rsyslogd", "nft", "curl", "dpkg-shlibdeps", "pgrep")
+    packaging = [HERE.parent.parent / "deploy/package", os.environ["WATCHFIRE"], cluster.dir]
+    subprocess.run(packaging, check=True)
+    [package] = cluster.dir.glob("*.deb")
+
+    with private_network() as network:
+        server = network.boot("server", "192.0.2.10")
+        sender = network.boot("web1", "192.0.2.50")
+        shutil.copy(package, server.path("/srv"))
+        check_refusals(server)
+        install(server, sender)
+
+        sender.run("systemctl enable --now rsyslog")
+        sender.run(guide("Connect rsyslog") + guide("Simulate an attack"))
+        server.wait_for(HAS_INCIDENT)
+
+        block_and_undo(server, sender)
+        restart(server)
+        grow(network, server, package)
+        uninstall(server)
