@@ -92,6 +92,7 @@ fn new_channel_is_not_told_of_an_earlier_attack_chain() {
         + &process(20, "cmd.exe", r"/c copy upd.exe \\dc1\ADMIN$\upd.exe");
     let incidents = Value::from(send(&cluster, "windows.json", &log));
     assert!(incidents.to_string().contains("Attack chain"), "{incidents}");
+    assert!(incidents.to_string().contains(" involving "), "{incidents}");
 
     let chat = MockService::recorder();
     cluster.run(&format!("notify add chat slack http://{}/hook --internal", chat.address));

@@ -182,8 +182,9 @@ impl Escalations {
             }
             self.chain_ends.entry(end.id).or_insert(end.id);
 
+            // The entity may be the attacker, or the victim that logged the attack.
             let describe = |step: &&Finding| {
-                format!("{} by {} at {}", step.name(), step.entity, time(step.first_seen))
+                format!("{} involving {} at {}", step.name(), step.entity, time(step.first_seen))
             };
             let steps = steps.iter().map(describe).collect::<Vec<_>>().join(", then ");
             let reason = format!("Attack chain \"{}\": {steps}.", found.title);
