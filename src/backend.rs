@@ -84,7 +84,12 @@ impl BackendArgs {
             _ if admin::selected_tenant().is_some() => {
                 return Ok(Backend::Cluster(local.into()));
             }
-            _ if !local.exists() => return Ok(Backend::Local(None)),
+            _ if !local.exists() => {
+                if check_access(local).is_err() {
+                    eprintln!("watchfire: the server needs `sudo`; using `detect`'s state");
+                }
+                return Ok(Backend::Local(None));
+            }
             _ => {}
         }
 

@@ -59,6 +59,7 @@ def install(server: Machine, sender: Machine) -> None:
     assert "journal.json" not in server.run("watchfire cluster status")
     assert "secrets" in server.run("watchfire vault status")
     server.refuses("runuser -u nobody watchfire incidents list", "with `sudo`")
+    assert "needs `sudo`" in server.try_run("runuser -u nobody watchfire indicators list").stdout
     server.refuses("runuser -u watchfire cat /etc/watchfire-admin/ca.key", "Permission denied")
 
     before = server.run(CHECKSUMS)
