@@ -41,6 +41,8 @@ def check_refusals(server: Machine) -> None:
     server.refuses("touch /etc/watchfire/eu-1.toml; watchfire setup", "another installation")
     assert server.run("rm /etc/watchfire/eu-1.toml; ls /etc/watchfire") == ""
     server.refuses("watchfire setup --join wrong", "token")
+    server.refuses("mkdir /etc/watchfire-admin; watchfire setup --join wrong", "token")
+    server.run("rmdir /etc/watchfire-admin.1")
 
 
 def install(server: Machine, sender: Machine) -> None:
@@ -49,6 +51,10 @@ def install(server: Machine, sender: Machine) -> None:
     for obstacle in ["/etc/watchfire/server.new", "/etc/systemd/system/watchfire-journal.new"]:
         server.refuses(f"mkdir {obstacle}; watchfire setup", "exists")
         server.run(f"rmdir {obstacle}")
+    server.run("test -s /etc/watchfire-admin.1/ca.key")
+
+    server.refuses("chown watchfire /etc/watchfire/setup.json; watchfire setup", "owned by root")
+    server.run("chown root /etc/watchfire/setup.json")
 
     server.run("logger written before setup")
     link = find(f"({CONSOLE}/\\S+)", server.run(guide("Install")))

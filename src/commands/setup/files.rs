@@ -12,9 +12,7 @@ use crate::commands::ca;
 use anyhow::{Context, Result, ensure};
 use bootstrap::authority::{AUTHORITY_LIFETIME, CertifiedKeyPem};
 use host::clock::now;
-use host::files::{
-    Readers, create_private_dir, read, remove_dir, write, write_private, write_with,
-};
+use host::files::{Readers, create_private_dir, read, write, write_private, write_with};
 use node_config::adapters::cluster_files::write_key_pair;
 use node_config::adapters::enrollment::{JoinConfig, join};
 use node_config::{NodeConfig, NodeConfigTemplate, OperatorConfig};
@@ -22,7 +20,7 @@ use rcgen::{CertificateParams, DnType, ExtendedKeyUsagePurpose, KeyPair};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use serde::{Deserialize, Serialize};
-use std::fs;
+use std::fs::{self, File};
 use std::net::{Ipv6Addr, SocketAddr};
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, lchown};
 use std::path::Path;
@@ -71,7 +69,7 @@ impl Installation {
             return Ok(None);
         }
 
-        let installation: Self = serde_json::from_str(&read(Path::new(RECORD))?).context(RECORD)?;
+        let installation = Self::load().context(RECORD)?;
         if Path::new(CONFIG).try_exists().context(CONFIG)? {
             return Ok(Some(installation));
         }
@@ -80,6 +78,14 @@ impl Installation {
             "{CONFIG} is missing, but a node has run on this machine; restore it from a backup"
         );
         Ok(None)
+    }
+
+    /// Reads the record. The service owns the directory, so only a file of root's is trusted.
+    fn load() -> Result<Self> {
+        let file = File::open(RECORD)?;
+        let owner = file.metadata()?.uid();
+        ensure!(owner == 0, "not owned by root; check its content, then run `chown root` on it");
+        Ok(serde_json::from_reader(file)?)
     }
 
     pub fn save(&self) -> Result<()> {
@@ -125,6 +131,8 @@ fn is_unused(dir: &Path) -> Result<bool> {
 
 /// Writes the node's certificates and keys, and then its configuration.
 pub fn create(installation: &Installation, arguments: &Arguments) -> Result<()> {
+    set_admin_dir_aside()?;
+
     // A token works once, so the result of an interrupted run's join is used.
     let joined = Path::new(JOINED_CONFIG);
     if let Some(token) = &arguments.join
@@ -142,7 +150,9 @@ pub fn create(installation: &Installation, arguments: &Arguments) -> Result<()> 
 
     let node = if joined.exists() { read(joined)? } else { create_first_node(arguments)? };
     for path in crate::paths::entries(Path::new(CONFIG_DIR))? {
-        give_to_service(&path)?;
+        if path != Path::new(RECORD) {
+            give_to_service(&path)?;
+        }
     }
 
     // The node starts before the reader of the journal, and would warn of a missing file.
@@ -159,14 +169,26 @@ pub fn create(installation: &Installation, arguments: &Arguments) -> Result<()> 
     Ok(())
 }
 
+/// Renames the directory of an earlier run, so that its CA is neither used nor lost.
+fn set_admin_dir_aside() -> Result<()> {
+    if !Path::new(ADMIN_DIR).try_exists().context(ADMIN_DIR)? {
+        return Ok(());
+    }
+
+    let mut names = (1..=u16::MAX).map(|number| format!("{ADMIN_DIR}.{number}"));
+    let aside = names.find(|name| !Path::new(name).exists());
+    let aside = aside.with_context(|| format!("too many copies of {ADMIN_DIR}; remove some"))?;
+    fs::rename(ADMIN_DIR, &aside).with_context(|| format!("cannot move {ADMIN_DIR} to {aside}"))?;
+    eprintln!("watchfire: moved {ADMIN_DIR}, left by an earlier run, to {aside}");
+    Ok(())
+}
+
 /// Creates a CA and the files of its operator and first node. Returns the node's configuration.
 fn create_first_node(arguments: &Arguments) -> Result<String> {
     // Until the cluster grows, the port stays private, and the machine's address may change.
     let listen = format!("127.0.0.1:{}", arguments.node_port);
 
-    // Anything in the directory is from an interrupted run, and has never been used.
     let admin = Path::new(ADMIN_DIR);
-    remove_dir(admin)?;
     create_private_dir(admin)?;
     ca::init(admin, CLUSTER)?;
     ca::issue(admin, FIRST_NODE, Some(REGION), AUTHORITY_LIFETIME)?;
