@@ -179,6 +179,12 @@ impl Arguments {
 pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let names_two_files = arguments.out.is_some() && arguments.output_as_file().is_some();
     anyhow::ensure!(!names_two_files, "--output must be text or json");
+    if let Some(name @ ("ndjson" | "jsonl" | "csv")) = arguments.output.to_str() {
+        eprintln!(
+            "watchfire: writing findings to a file named {name}; the formats of --output are text \
+             and json, and --out names a file"
+        );
+    }
 
     let follow = arguments.follows();
     let (mut request, only_shipped) = prepare(&arguments)?;

@@ -220,3 +220,16 @@ fn locked_state_error_names_the_holder() {
     // The lock is released when its holder dies.
     assert_eq!(code(&run(temp.path(), &["detect", "--state", "state", "scan.log"])), 0);
 }
+
+#[test]
+fn output_that_resembles_a_format_names_a_file_with_a_note() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let line = "Jan  1 10:00:00 web sshd[1]: Failed password for ann from 192.0.2.7 port 4 ssh2\n";
+    std::fs::write(dir.join("auth.log"), line).unwrap();
+
+    let result = run(dir, &["detect", "auth.log", "--output", "csv"]);
+
+    assert!(String::from_utf8_lossy(&result.stderr).contains("--out names a file"), "{result:?}");
+    assert!(dir.join("csv").exists());
+}
