@@ -43,6 +43,24 @@ pub fn with_documents<T>(
     prefixes: &[&str],
     edit: impl FnOnce(Option<PathBuf>) -> Result<T>,
 ) -> Result<T> {
+    edit_documents(backend, prefixes, Adoption::Report, edit)
+}
+
+/// The choice of whether to wait until the nodes use a change, and to print the result.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Adoption {
+    Report,
+    /// A later change by the same command reports for both.
+    Defer,
+}
+
+/// Like [`with_documents`], for one of several changes.
+pub fn edit_documents<T>(
+    backend: &Backend,
+    prefixes: &[&str],
+    adoption: Adoption,
+    edit: impl FnOnce(Option<PathBuf>) -> Result<T>,
+) -> Result<T> {
     let cluster = match backend {
         Backend::Local(dir) => return edit(dir.clone()),
         Backend::Cluster(config) => ClusterClient::open(config)?,
@@ -53,7 +71,7 @@ pub fn with_documents<T>(
     let runtime = crate::runtime()?;
     let checkout = runtime.block_on(Checkout::fetch(&cluster, is_wanted))?;
     let result = edit(Some(checkout.dir.path().to_owned()))?;
-    runtime.block_on(checkout.upload_changes(&cluster, is_wanted))?;
+    runtime.block_on(checkout.upload_changes(&cluster, adoption, is_wanted))?;
     Ok(result)
 }
 
@@ -91,6 +109,7 @@ impl Checkout {
     async fn upload_changes(
         self,
         cluster: &ClusterClient,
+        adoption: Adoption,
         is_wanted: impl Fn(&str) -> bool,
     ) -> Result<()> {
         let current = read_documents(self.dir.path(), is_wanted)?;
@@ -112,7 +131,7 @@ impl Checkout {
             }
         }
 
-        if changed {
+        if changed && adoption == Adoption::Report {
             print_adoption(cluster).await?;
         }
         Ok(())

@@ -11,7 +11,7 @@ use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json};
 use admin::{BundleStep, CommitOutcome, Error, Promotion, Rollouts};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
-use formatting::visible;
+use formatting::{plural, visible};
 use model_service::rollout::message::{LocalBundleState, RolloutStage};
 use model_service::rollout::{describe_evidence, limits::MAX_BUNDLE_BYTES, message::RolloutStatus};
 use serde_json::json;
@@ -275,8 +275,8 @@ fn print(rollouts: &Rollouts) {
         let auto = if bundle.auto { ", advances automatically" } else { "" };
         let stage = &bundle.stage;
         let ready = bundle.ready.len();
-        let all = rollouts.nodes.len();
-        println!("bundle {version}  {stage}{region}{auto}  {ready} of {all} nodes ready");
+        let all = plural(rollouts.nodes.len() as u64, "node", "nodes");
+        println!("bundle {version}  {stage}{region}{auto}  {ready} of {all} ready");
 
         for (stage, evidence) in &bundle.steps {
             println!("  {stage:12} {}", visible(&describe_evidence(evidence)));

@@ -3,13 +3,15 @@
 use crate::backend::{Backend, BackendArgs};
 use crate::paths;
 use crate::prompt::{Output, OutputArgs, emit, print};
-use admin::{ExceptionPreview, ExceptionStatus, FindingSource, Gathered, now};
+use admin::{ClusterClient, ExceptionPreview, ExceptionStatus, FindingSource, Gathered, now};
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use detection::rules::RuleSet;
 use detection::rules::pack::current_title;
 use domain::exception::{Exception, MODELS, SuppressionCounts};
 use domain::{Text, Timestamp};
+use indicators::RULE_ID_PREFIX;
+use pipeline::adapters::documents::LISTS;
 use pipeline::findings::parse_finding_id;
 use serde_json::json;
 
@@ -201,7 +203,7 @@ async fn add(args: &AddArgs) -> Result<()> {
     if !is_proposal {
         findings.add_exception(exception.clone()).await?;
         backend.report_change();
-        warn_unknown_rules(&findings, &exception).await?;
+        warn_unknown_rules(&findings, &backend, &exception).await?;
     }
 
     let outcome = if is_proposal { "proposed" } else { "added" };
@@ -274,11 +276,21 @@ fn with_titles(exception: &Exception) -> Exception {
     extended
 }
 
-/// Warns about rule names that match no built-in rule and no finding, since a misspelled name
-/// suppresses nothing.
-async fn warn_unknown_rules(findings: &FindingSource, exception: &Exception) -> Result<()> {
+/// Warns about rule names that match no built-in rule, indicator list or finding, since a
+/// misspelled name suppresses nothing.
+async fn warn_unknown_rules(
+    findings: &FindingSource,
+    backend: &Backend,
+    exception: &Exception,
+) -> Result<()> {
     let shipped = RuleSet::built_in();
     for rule in exception.rules.iter().filter(|rule| *rule != MODELS) {
+        if let Some(name) = rule.strip_prefix(RULE_ID_PREFIX)
+            && has_indicator_list(backend, name).await?
+        {
+            continue;
+        }
+
         let matches_name = |name: &str| name.eq_ignore_ascii_case(current_title(rule));
         let mut known =
             shipped.rules().any(|builtin| matches_name(builtin.id) || matches_name(builtin.title));
@@ -300,6 +312,17 @@ async fn warn_unknown_rules(findings: &FindingSource, exception: &Exception) -> 
         }
     }
     Ok(())
+}
+
+async fn has_indicator_list(backend: &Backend, name: &str) -> Result<bool> {
+    let document = format!("{LISTS}{name}.jsonl");
+    match backend {
+        Backend::Local(dir) => Ok(host::paths::state_dir(dir.clone()).join(document).exists()),
+        Backend::Cluster(config) => {
+            let documents = ClusterClient::open(config)?.documents().await?;
+            Ok(documents.contains_key(&document))
+        }
+    }
 }
 
 async fn list(args: &ExceptionStoreArgs) -> Result<()> {

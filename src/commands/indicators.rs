@@ -9,9 +9,9 @@ use crate::backend::{Backend, BackendArgs};
 use crate::prompt::{ClusterArgs, Output, OutputArgs, emit, print, print_json};
 use anyhow::{Context as _, Result, bail};
 use clap::{Args, Subcommand};
-use formatting::{list, number, time, visible};
+use formatting::{list, number, plural, time, visible};
 use host::paths::state_dir;
-use indicators::{ImportReport, IndicatorSet, IndicatorSetBuilder};
+use indicators::{ImportReport, IndicatorKind, IndicatorSet, IndicatorSetBuilder};
 use pipeline::adapters::documents::LISTS;
 use pipeline::adapters::indicators::{IndicatorListInfo, IndicatorLists, read};
 use search::{BacktestRequest, BacktestSubject, TimeRange};
@@ -182,9 +182,18 @@ fn describe_counts(stats: &ImportReport) -> String {
     let kinds: Vec<String> = stats
         .accepted
         .iter()
-        .map(|(kind, count)| format!("{} {}", number(*count), kind.name()))
+        .map(|(kind, count)| plural(*count, singular(*kind), kind.name()))
         .collect();
     if kinds.is_empty() { "no indicators".to_owned() } else { list(&kinds) }
+}
+
+const fn singular(kind: IndicatorKind) -> &'static str {
+    match kind {
+        IndicatorKind::Addresses => "address",
+        IndicatorKind::Domains => "domain",
+        IndicatorKind::Urls => "URL",
+        IndicatorKind::Files => "file hash",
+    }
 }
 
 /// Describes the skipped entries, with the first example for each reason.

@@ -177,7 +177,7 @@ fn rules_are_fetched_only_over_trusted_tls() {
     let port = server(dir);
     let address = |path: &str| format!("https://{}:{port}/{path}", "localhost");
     let added = run(dir, 0, &["rules", "add", &address("moved"), "--name", "far"]);
-    assert!(added.contains("far: 1 rules"), "{added}");
+    assert!(added.contains("far: 1 rule from"), "{added}");
     assert!(findings_for(dir, "zerilo").contains("Start of zerilo"));
     run(dir, 1, &["rules", "add", &address("plain"), "--name", "plain"]);
     let bare = format!("http://127.0.0.1:{port}/rules.zip");

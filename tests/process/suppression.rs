@@ -1,6 +1,6 @@
 //! Tests of the `exceptions` and `indicators` commands.
 
-use crate::support::command::{json, output};
+use crate::support::command::{json, output, run};
 use crate::support::conn::{Conn, SCAN_EVERY};
 
 #[test]
@@ -36,7 +36,7 @@ fn stored_indicator_list_is_used_by_detect() {
     let dir = dir.path();
     std::fs::write(dir.join("feed.csv"), "ip,malware\n203.0.113.9,Emotet\n10.0.0.1,x\n").unwrap();
     let added = output(dir, &["indicators", "add", "feed", "feed.csv"]);
-    assert!(added.contains("1 addresses") && added.contains("private"), "{added}");
+    assert!(added.contains("1 address\n") && added.contains("private"), "{added}");
     let log = "{\"_path\":\"conn\",\"ts\":1767600000.5,\"uid\":\"C1\",\"id.orig_h\":\"10.0.0.9\",\
                \"id.orig_p\":40000,\"id.resp_h\":\"203.0.113.9\",\"id.resp_p\":443,\
                \"proto\":\"tcp\",\"conn_state\":\"SF\"}\n";
@@ -49,4 +49,14 @@ fn stored_indicator_list_is_used_by_detect() {
     output(dir, &["indicators", "remove", "feed"]);
     assert_eq!(found(&[]), 0);
     assert_eq!(found(&["--indicators", "feed.csv"]), 1);
+
+    let warns = || {
+        let arguments = ["exceptions", "add", "--rule", "indicators/later", "--reason", "test"];
+        let added = run(dir, &arguments);
+        assert!(added.status.success(), "{added:?}");
+        String::from_utf8_lossy(&added.stderr).contains("check its name")
+    };
+    assert!(warns());
+    output(dir, &["indicators", "add", "later", "feed.csv"]);
+    assert!(!warns());
 }

@@ -13,7 +13,7 @@ use super::content;
 use super::index::{Index, fetch_pack};
 use crate::backend::{Backend, BackendArgs};
 use crate::commands::rules::{RuleStore, remove_source};
-use crate::documents::with_documents;
+use crate::documents::{Adoption, edit_documents, with_documents};
 use admin::{ClusterClient, PublishedPlaybook};
 use anyhow::{Context, Result, bail, ensure};
 use formatting::visible;
@@ -262,7 +262,7 @@ pub fn remove(name: &str, store: &BackendArgs) -> Result<()> {
     let installed = with_documents(&backend, &[PACKS], Installed::open)?;
     let pack = installed.get(name)?;
 
-    with_documents(&backend, &[PARSERS, RULES], |dir| {
+    edit_documents(&backend, &[PARSERS, RULES], Adoption::Defer, |dir| {
         let dir = state_dir(dir);
         let mut parsers = ParserStore::open(&dir)?;
         let mut rules = RuleStore::open(Some(dir.clone()))?;

@@ -171,8 +171,8 @@ pub fn load_rules(
             unread.iter().take(MAX_SOURCES).map(|(source, _)| source.as_str()).collect();
         let more = if unread.len() > MAX_SOURCES { ", ..." } else { "" };
         eprintln!(
-            "watchfire: {rules} rules can never fire, because their log source is not supported: \
-             {}{more}",
+            "watchfire: {} can never fire, because the log source is not supported: {}{more}",
+            formatting::plural(rules as u64, "rule", "rules"),
             first.join(", ")
         );
     }

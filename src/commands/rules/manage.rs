@@ -12,6 +12,7 @@ use anyhow::{Context, Result, bail};
 use clap::Args;
 use detection::rules::RuleSet;
 use detection::rules::pack::PACK;
+use formatting::plural;
 use parsers::Parsers;
 use pipeline::adapters::parsers::PARSERS;
 use std::collections::BTreeMap;
@@ -133,7 +134,7 @@ fn check_source(name: &str, source: &RuleSource, parsers: Parsers) -> Result<()>
     }
 
     let unread: usize = set.unsupported_sources().iter().map(|(_, rules)| rules).sum();
-    println!("{name}: {rules} rules from {}", source.from);
+    println!("{name}: {} from {}", plural(rules as u64, "rule", "rules"), source.from);
     if unread > 0 {
         println!("  {unread} of them use unsupported log sources and can never fire");
     }

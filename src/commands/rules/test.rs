@@ -17,6 +17,7 @@ use clap::Args;
 use detection::rules::pack::{CASES, CASES_SUFFIX, current_title};
 use detection::rules::{RuleInfo, RuleSet};
 use domain::RuleHit;
+use formatting::plural;
 use host::InputLocation;
 use parsers::{DecoderOptions, Parsers, Quarantine};
 use serde_json::{Value, json};
@@ -300,7 +301,9 @@ fn print_results(outcomes: &[CaseOutcome], untested: &[(&str, &str)]) {
         0 => String::new(),
         count => format!(", {count} skipped because their rules are not loaded"),
     };
-    println!("{} rules: {passed} cases passed, {failed} failed{missing}", rules.len());
+    let tested = plural(rules.len() as u64, "rule", "rules");
+    let cases = plural(passed as u64, "case", "cases");
+    println!("{tested}: {cases} passed, {failed} failed{missing}");
 }
 
 fn results_json(outcomes: &[CaseOutcome], untested: &[(&str, &str)]) -> Value {
