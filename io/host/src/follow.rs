@@ -187,6 +187,15 @@ impl Follower {
     /// Opens the next file. Returns `None` on success.
     fn open_next(&mut self) -> Result<Option<Step>, Error> {
         let previous = self.finished.take().map(|file| file.segment.checkpoint(file.offset));
+        // Checked here rather than at the end of a file, because callers also stall between files.
+        if let Some(at) = &previous
+            && let Ok(Some(oldest)) = self.successor_after_gap(at)
+        {
+            self.queued = Some(oldest);
+            let gap = "rotation deleted files faster than they were read; lines may be lost";
+            return Ok(Some(Step::NextSegment { gap: Some(gap.into()) }));
+        }
+
         let file = match self.queued.take() {
             // It may have been rotated since it was queued, or compressed, which changes its inode.
             Some(file) => previous
@@ -331,6 +340,21 @@ impl Follower {
             Some(index) => Ok(chain.into_iter().nth(index + 1)),
             None => self.newer_than(at.modified),
         }
+    }
+
+    /// Returns the rotated file to continue with if the checkpoint's file is gone, in which case
+    /// files between the two may have been deleted unread.
+    fn successor_after_gap(&self, at: &FollowCheckpoint) -> io::Result<Option<LogFile>> {
+        let rotated = rotated_files(&self.path)?;
+        // An empty file has no content by which to recognize its compressed copy.
+        if at.head.len == 0 && rotated.iter().any(|file| file.compressed) {
+            return Ok(None);
+        }
+
+        let Some(newer) = rotated.into_iter().find(|file| file.modified > at.modified) else {
+            return Ok(None);
+        };
+        Ok(self.find(at)?.is_none().then_some(newer))
     }
 
     /// Returns the first rotated file modified after `time`, or else the live log.

@@ -169,6 +169,53 @@ fn compression_between_two_segments_skips_no_file() {
 }
 
 #[test]
+fn rotated_file_deleted_unread_reports_gap() {
+    for stalls_between_files in [false, true] {
+        let mut log = Fixture::new();
+        log.write(3);
+        // Files that are written in quick succession can have the same time.
+        File::open(log.log()).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+        let mut follower = log.follower();
+        log.drain(&mut follower);
+        log.rotate();
+        fs::write(log.log(), "never read\n").unwrap();
+        if stalls_between_files {
+            while follower.poll(&mut log.received).unwrap() == Step::Idle {}
+        }
+
+        for _ in 0..2 {
+            log.rotate();
+            log.write(3);
+        }
+        fs::remove_file(log.path("conn.log.3")).unwrap();
+        fs::remove_file(log.path("conn.log.2")).unwrap();
+        log.drain(&mut follower);
+
+        assert_eq!(log.received, log.written);
+        assert!(log.gaps.len() == 1 && log.gaps[0].contains("deleted"), "{:?}", log.gaps);
+    }
+}
+
+#[test]
+fn compressed_rotations_report_no_gap() {
+    for lines in [0, 3] {
+        let mut log = Fixture::new();
+        log.write(lines);
+        File::open(log.log()).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+        let mut follower = log.follower();
+        log.drain(&mut follower);
+
+        for _ in 0..2 {
+            log.rotate();
+            log.compress("conn.log.1");
+            log.write(3);
+        }
+        log.drain(&mut follower);
+        log.check();
+    }
+}
+
+#[test]
 fn read_by_path_is_discarded_after_a_concurrent_rotation() {
     let mut log = Fixture::new();
     log.write(3);
