@@ -109,6 +109,13 @@ fn misspelled_field_gets_a_hint_wherever_it_is_used() {
 }
 
 #[test]
+fn list_of_another_query_language_gets_a_hint() {
+    let temp = connections();
+    let result = run(temp.path(), &["search", "orig_bytes IN (1, 3)", LOG]);
+    assert!(text(&result.stderr).contains("write `orig_bytes:(a OR b)`"), "{result:?}");
+}
+
+#[test]
 fn sorted_export_says_that_it_is_cut() {
     let temp = write((0..10_001).map(|n| connection(0.0, "10.0.0.1", 80, Some(n))));
 

@@ -140,6 +140,8 @@ impl Search {
         };
 
         if self.goal.after.is_none() {
+            response.hints.extend_from_slice(&self.query.hints);
+
             // A term such as `id=7` also matches as text. If there are matches, the absence of a
             // field `id` is no sign of a typo.
             let matched_as_text =

@@ -26,6 +26,8 @@ pub struct Query {
     pub(crate) optional_fields: Vec<String>,
     /// Whether the filter has a term with an operator, such as `EventID=4688`.
     has_comparisons: bool,
+    /// Warnings about the syntax of other query languages that was read as text.
+    pub(crate) hints: Vec<String>,
     /// The text before the first bar.
     filter: String,
 }
@@ -236,6 +238,22 @@ mod tests {
         }
         let address = || Field::Text("2001:db8::1".into());
         assert!(matches("f:(2001:0DB8:0::1)", address()) && matches("f:2001:db8::/32", address()));
+    }
+
+    #[test]
+    fn foreign_syntax_is_accepted_with_a_hint() {
+        for (query, spelling) in [
+            ("EventID IN (1, 3)", "`EventID:(a OR b)`"),
+            ("a EventID not in(1,3) | count", "`NOT EventID:(a OR b)`"),
+            ("-EventID:1", "`NOT EventID:1`"),
+            ("a -Custom:\"b c\"", "`NOT Custom:VALUE`"),
+        ] {
+            let hints = Query::parse(query).unwrap().hints;
+            assert!(hints.len() == 1 && hints[0].contains(spelling), "{query}: {hints:?}");
+        }
+        for query in ["\"-f:1\"", "\"f IN (1)\"", "logged in", "-enc", "--f=1", "f:(1 OR 3)"] {
+            assert!(Query::parse(query).unwrap().hints.is_empty(), "{query}");
+        }
     }
 
     #[test]

@@ -18,6 +18,7 @@ use std::net::IpAddr;
 const MAX_QUERY_BYTES: usize = 16 << 10;
 const MAX_TERMS: usize = 512;
 const MAX_DEPTH: usize = 16;
+const MAX_SYNTAX_HINTS: usize = 5;
 
 pub(super) type Result<T> = std::result::Result<T, QueryError>;
 
@@ -46,8 +47,8 @@ pub(super) fn parse(text: &str) -> Result<Query> {
         return invalid("a closing parenthesis has no opening one");
     }
 
-    let Parser { terms, optional_fields, has_comparisons, .. } = parser;
-    Ok(Query { terms, condition, pipeline, optional_fields, has_comparisons, filter })
+    let Parser { terms, optional_fields, has_comparisons, hints, .. } = parser;
+    Ok(Query { terms, condition, pipeline, optional_fields, has_comparisons, hints, filter })
 }
 
 pub(super) fn is_operator(word: &str) -> bool {
@@ -62,6 +63,7 @@ pub(super) struct Parser<'a> {
     pub optional_fields: Vec<String>,
     /// Whether any term has an operator such as `=`.
     pub has_comparisons: bool,
+    pub hints: Vec<String>,
     pub regex_count: usize,
     /// Inside `where`: the columns that take the place of fields, and the one that each term tests.
     pub columns: Vec<Column>,
@@ -188,8 +190,15 @@ impl<'a> Parser<'a> {
     }
 
     fn word(&mut self) -> Result<Condition> {
-        check_word(self.peek_word())?;
+        let word = self.peek_word();
+        check_word(word)?;
         let pattern = self.pattern()?;
+
+        if let Some(hint) = exclusion_hint(word).or_else(|| list_hint(word, self.rest))
+            && self.hints.len() < MAX_SYNTAX_HINTS
+        {
+            self.hints.push(hint);
+        }
         self.text(pattern)
     }
 
@@ -333,6 +342,34 @@ fn check_word(word: &str) -> Result<()> {
         _ => return Ok(()),
     };
     invalid(format!("{word}: {advice}, or put it in quotes to search for this text"))
+}
+
+/// Warns of a word such as `-EventID:1`. It is valid, because command lines have such text.
+fn exclusion_hint(word: &str) -> Option<String> {
+    let term = word.strip_prefix(['-', '!'])?;
+    let (field, value) = term.split_once([':', '='])?;
+    // A value in quotes or parentheses is not part of the word.
+    let rest = if value.is_empty() { "VALUE" } else { "" };
+    is_field_name(field).then(|| {
+        format!("`{word}` is searched as text. To exclude a value, write `NOT {term}{rest}`.")
+    })
+}
+
+/// Warns of a list such as `EventID IN (1, 3)`. `rest` is the query after `field`.
+fn list_hint(field: &str, rest: &str) -> Option<String> {
+    let (operator, _) = rest.split_once('(')?;
+    let operator = operator.split_whitespace().collect::<Vec<_>>().join(" ");
+    let negation = match operator.to_ascii_lowercase().as_str() {
+        "in" | "in~" => "",
+        "not in" | "!in" | "!in~" => "NOT ",
+        _ => return None,
+    };
+    is_field_name(field).then(|| {
+        format!(
+            "`{field} {operator} (a, b)` is searched as text. \
+             For a list of values, write `{negation}{field}:(a OR b)`."
+        )
+    })
 }
 
 /// Refuses an unquoted value that is probably a mistake, and would silently match nothing.
