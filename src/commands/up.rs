@@ -349,7 +349,7 @@ fn next_steps(arguments: &Arguments) -> Vec<String> {
     if arguments.feed.is_empty() {
         lines.push(format!("  watchfire send PATH{cluster}"));
     }
-    lines.push(format!("  watchfire findings list{cluster}"));
+    lines.push(format!("  watchfire incidents list{cluster}"));
     lines.push(format!("Logs and state are in {}. Ctrl-C stops all nodes.", dir.display()));
     lines
 }

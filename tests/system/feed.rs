@@ -40,7 +40,7 @@ fn feed_resumes_after_restart_without_duplicates() {
         up_output(dir).contains(&format!("{LOGONS} events acknowledged (region)")).then_some(())
     });
     assert!(up_output(dir).contains("missing.log"), "{}", up_output(dir));
-    assert!(up_output(dir).contains("watchfire findings list"), "{}", up_output(dir));
+    assert!(up_output(dir).contains("watchfire incidents list"), "{}", up_output(dir));
     settle(dir);
     let listed = run(dir, &["findings", "list"]);
     let listing = text(&listed.stdout);

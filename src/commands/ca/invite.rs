@@ -117,8 +117,9 @@ pub async fn run(args: &Arguments) -> Result<()> {
     emit(args.printed.output, &value, || {
         format!(
             "Run this once on the new machine, within {seconds} seconds:\n\n  watchfire join \
-             {token}\n\nThe machine must be able to reach {address}. Waiting for {}; Ctrl-C \
-             cancels the invitation.",
+             {token}\n\nTo install the node as a service, pass the token to \
+             `sudo watchfire setup --join` instead.\nThe machine must be able to reach {address}. \
+             Waiting for {}; Ctrl-C cancels the invitation.",
             args.name
         )
     })?;

@@ -114,8 +114,8 @@ fn latest_cause<'a>(causes: &[&'a Finding], effect: &Finding) -> Option<&'a Find
 
 fn reason(victim: &Entity, cause: &Finding, effect: &Finding) -> String {
     format!(
-        "Raised from {} because {victim} attacked others after it was the target of {} by {} at {} \
-         (finding {:.12}).",
+        "Raised from {} because {victim} attacked others after it was the target of {} \
+         involving {} at {} (finding {:.12}).",
         effect.severity.name(),
         cause.name(),
         cause.entity,

@@ -155,6 +155,12 @@ impl<'a> FirstSeen<'a> {
             let (shown, omitted) = facts.split_at(facts.len().min(max_facts));
             match omitted.len() {
                 0 => format!("{scope}: {}", shown.join(" · ")),
+                // The visit has already dropped facts, so their number is unknown.
+                _ if facts.contains(&OMISSION) => {
+                    let values: Vec<&str> =
+                        shown.iter().copied().filter(|fact| *fact != OMISSION).collect();
+                    format!("{scope}: {} and more", values.join(" · "))
+                }
                 more => format!("{scope}: {} and {more} more", shown.join(" · ")),
             }
         };
@@ -163,5 +169,19 @@ impl<'a> FirstSeen<'a> {
             .filter(|(_, facts)| !facts.is_empty())
             .map(phrase)
             .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn omitted_facts_are_counted_only_if_their_number_is_known() {
+        let complete = FirstSeen { at_site: vec!["a", "b", "c"], for_entity: Vec::new() };
+        assert_eq!(complete.phrases(2), ["at this site: a · b and 1 more"]);
+
+        let partial = FirstSeen { at_site: vec!["a", OMISSION, "c"], for_entity: Vec::new() };
+        assert_eq!(partial.phrases(2), ["at this site: a and more"]);
     }
 }
