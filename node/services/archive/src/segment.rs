@@ -1,4 +1,4 @@
-//! The Parquet format of a segment. `docs/operations/archive.md` describes it for other tools.
+//! The Parquet format of a segment. `docs/reference/search.md` describes it for other tools.
 //!
 //! A segment is made from a *journal*, the append-only file of new records, in which each *frame*
 //! holds one byte range of a source. Retries repeat ranges. A row has the raw record, its commonly
