@@ -72,8 +72,10 @@ def check_usage(command: str) -> None:
             del call[1:3]
 
         # Values may be placeholders, so each option is looked up in the help instead of parsed.
-        names = itertools.takewhile(re.compile(r"[a-z][a-z-]*").fullmatch, call)
-        usage = shell(shlex.join([*names, "--help"]))
+        names = list(itertools.takewhile(re.compile(r"[a-z][a-z-]*").fullmatch, call))
+        # The short help of the program itself leaves out the global options.
+        request = ["--help"] if names[1:] else ["help", "--all"]
+        usage = shell(shlex.join([*names, *request]))
         known = re.findall(r"^ +(?:-\w, )?(--[\w-]+)", usage, re.MULTILINE)
         for option in call:
             if re.match(r"--\w", option) and option.split("=")[0] not in known:
