@@ -135,3 +135,9 @@ fn invalid_duration_is_refused_with_the_reason() {
         assert!(error(text).starts_with("expected a duration"), "{text}");
     }
 }
+
+/// Finds an alias that collides with another option, in any command.
+#[test]
+fn definitions_are_consistent() {
+    Cli::command().debug_assert();
+}
