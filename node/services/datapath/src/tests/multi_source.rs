@@ -31,17 +31,20 @@ async fn count_rounds(dies_after: usize) -> usize {
         IngestClient::new(&transport, vec!["1".into()], Durability::Region, HANG_TIMEOUT);
     let mut rounds = 0;
     while logs.iter().any(client::LogBuffer::is_ready) {
-        let failing = async {
-            let Some(two) = two.take_if(|_| dies_after == rounds) else { return };
+        let is_failing = dies_after == rounds;
+        if let Some(two) = two.take_if(|_| is_failing) {
             two.kill().await;
-            tokio::time::sleep(Duration::from_millis(300)).await;
+        }
+
+        let round = client.send_round(&mut logs.each_mut()).await;
+        assert!(round.unwrap().refused.is_empty());
+
+        // The failover follows the round, so that its request meets the dead node at any speed.
+        if is_failing {
             let mut state = cluster.log.0.lock().unwrap();
             state.nodes.remove(&2);
             state.owners.values_mut().filter(|owner| **owner == 2).for_each(|owner| *owner = 3);
-        };
-        let mut all = logs.each_mut();
-        let ((), round) = tokio::join!(biased; failing, client.send_round(&mut all));
-        assert!(round.unwrap().refused.is_empty());
+        }
         rounds += 1;
     }
     for log in &logs {
