@@ -78,8 +78,8 @@ pub struct Arguments {
     #[command(flatten)]
     context: super::context::ContextArgs,
     /// Disable the built-in rules
-    #[arg(long)]
-    no_shipped_rules: bool,
+    #[arg(long, alias = "no-shipped-rules")]
+    no_built_in_rules: bool,
     /// Acceptable rate of false positives from the event models: N/day, N/million (events) or N%
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
@@ -245,7 +245,7 @@ fn prepare(arguments: &Arguments) -> Result<(RunRequest, bool)> {
     let state_directory = (!arguments.no_state).then(|| state_dir(arguments.state.clone()));
     let indicators =
         crate::commands::indicators::load_set(&arguments.indicators, state_directory.as_slice())?;
-    let shipped = !arguments.no_shipped_rules;
+    let shipped = !arguments.no_built_in_rules;
     let local_rules = RuleStore::open(arguments.state.clone())?;
     let only_shipped = shipped && arguments.rules.is_empty() && local_rules.sources.is_empty();
     let parsers = arguments.parsers.load(arguments.state.clone())?;

@@ -68,7 +68,7 @@ fn metrics_page_is_current() {
     };
     let types = comments("# TYPE ");
     let mut page = "# Metrics\n\nEvery node serves these Prometheus metrics at `/metrics` of its \
-                    [HTTP API](../guides/api.md). The shipped alerts have\n\
+                    [HTTP API](../guides/api.md). The built-in alerts have\n\
                     [runbooks](../operations/runbooks.md).\n\n\
                     | Name | Type | Description |\n|---|---|---|\n"
         .to_owned();

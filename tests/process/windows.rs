@@ -176,7 +176,7 @@ fn account_is_reported_for_a_night_on_new_hosts() {
     let days = working_hours.flat_map(|hour| (1..=30).map(move |n| logon(hour, n, n, "git1")));
     let night = (1..20).map(|n| logon(50, n, 7, &format!("db{n}")));
     fs::write(temp.path().join("auth.log"), days.chain(night).collect::<String>()).unwrap();
-    let incidents = detect(temp.path(), &["auth.log", "--no-shipped-rules"]);
+    let incidents = detect(temp.path(), &["auth.log", "--no-built-in-rules"]);
     assert!(titles(&incidents).iter().any(|it| it.contains("user7")), "{:?}", titles(&incidents));
 }
 

@@ -4,6 +4,7 @@ use super::library::RuleLibrary;
 use crate::backend::BackendArgs;
 use crate::options::FormatArgs;
 use crate::prompt::print_json;
+use admin::rules::BUILT_IN;
 use anyhow::Result;
 use clap::Args;
 use detection::rules::RuleInfo;
@@ -33,7 +34,7 @@ pub struct Arguments {
     /// Only rules for this ATT&CK technique, such as T1003
     #[arg(long)]
     technique: Option<String>,
-    /// Only rules from this source: `shipped`, or the name of an added source
+    /// Only rules from this source: `built-in`, or the name of an added source
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
     /// Only disabled rules
@@ -55,13 +56,17 @@ pub fn run(args: &Arguments) -> Result<()> {
     let technique = args.technique.as_ref().map(|id| id.to_uppercase());
     let is_selected = |rule: &RuleInfo<'_>| {
         let searched = format!("{}\n{}", rule.title, rule.technique.map(label).unwrap_or_default());
+        let source = library.source(rule);
         text.as_ref().is_none_or(|text| searched.to_lowercase().contains(text))
             && args.level.is_none_or(|level| rule.severity >= level)
             && technique.as_ref().is_none_or(|wanted| {
                 rule.technique
                     .is_some_and(|id| id == wanted || id.starts_with(&format!("{wanted}.")))
             })
-            && args.source.as_ref().is_none_or(|source| library.source(rule) == source)
+            && args
+                .source
+                .as_ref()
+                .is_none_or(|name| name == source || name == source_label(source))
             && (!args.off || library.disabled.contains(rule.id))
     };
     let selected: Vec<RuleInfo<'_>> = library.rules.rules().filter(is_selected).collect();
@@ -77,7 +82,7 @@ pub fn run(args: &Arguments) -> Result<()> {
         let level = severity_key(rule.severity);
         let technique = rule.technique.unwrap_or("-");
         let title = rule.title;
-        let source = library.source(rule);
+        let source = source_label(library.source(rule));
         let id = rule.id;
         // The name follows the title, because scripts rely on the order of the first columns.
         let name = name(technique).map(|name| format!("  [{name}]")).unwrap_or_default();
@@ -88,6 +93,11 @@ pub fn run(args: &Arguments) -> Result<()> {
     let all = library.rules.rules().count();
     println!("{} of {all} rules; version {version}", selected.len());
     Ok(())
+}
+
+/// Returns a source's name for people. JSON keeps the released name of the built-in rules.
+fn source_label(source: &str) -> &str {
+    if source == BUILT_IN { "built-in" } else { source }
 }
 
 fn rule_json(library: &RuleLibrary, rule: &RuleInfo<'_>) -> Value {

@@ -44,7 +44,7 @@ fn rules_page_is_current() {
         }
     }
     let mut page = format!(
-        "# Built-in rules\n\nWatchfire ships {} Sigma rules for {} MITRE ATT&CK techniques. A rule \
+        "# Built-in rules\n\nWatchfire has {} Sigma rules for {} MITRE ATT&CK techniques. A rule \
          covers only some variants of its\ntechnique. `watchfire rules list` shows the rule IDs; \
          see also [Rules](../guides/rules.md).\n\n## ATT&CK coverage\n\n\
          | Technique | Windows | Linux | Network and logons |\n|---|---|---|---|\n",
