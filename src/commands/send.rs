@@ -180,6 +180,7 @@ async fn send_all(
         name: arguments.source.clone(),
         resend: arguments.again,
         follow: arguments.follow,
+        is_spool: false,
         sequential: arguments.one_by_one,
         timeout: Duration::from_secs(arguments.patience.max(1)),
         warn: Box::new(move |message| output.suspend(|| eprintln!("watchfire: {message}"))),

@@ -86,6 +86,18 @@ def block_and_undo(server: Machine, sender: Machine) -> None:
     sender.wait_for(connect)
 
 
+def catch_up(server: Machine) -> None:
+    """Logs more than the two files of the journal's copy hold, while the node reads nothing."""
+    copy = "/var/lib/watchfire-journal/journal.json"
+    server.run("systemctl kill --signal STOP watchfire@server")
+    server.run("""seq --format "overdue %g $(printf %04000d 0)" 2500 | systemd-cat""")
+    server.wait_for(f"test -e {copy}.1 && test $(stat --format %s {copy}) -ge {4 << 20}")
+
+    server.run("systemctl kill --signal CONT watchfire@server")
+    wait_for_events(server, "overdue", 2500)
+    server.wait_for(f"test ! -e {copy}.1")
+
+
 def restart(server: Machine) -> None:
     server.run("systemctl kill --signal KILL watchfire@server; sleep 1; logger written while down")
     wait_for_events(server, "written while down", 1)
@@ -161,6 +173,7 @@ def run(cluster: Cluster) -> None:
         server.wait_for(HAS_INCIDENT)
 
         block_and_undo(server, sender)
+        catch_up(server)
         restart(server)
         grow(network, server, package)
         uninstall(server)

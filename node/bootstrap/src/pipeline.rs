@@ -554,8 +554,11 @@ fn retraining(
 /// Creates the service that follows the configured log files, and sends their records to this
 /// node's own address, as an external shipper would.
 fn log_follower(config: &NodeConfig, running: &RunningNode) -> LogFollowService {
-    let group =
-        |logs: &LogsConfig| LogGroup { timezone: logs.timezone.clone(), site: logs.site.clone() };
+    let group = |logs: &LogsConfig| LogGroup {
+        timezone: logs.timezone.clone(),
+        site: logs.site.clone(),
+        is_spool: logs.spool,
+    };
     LogFollowService {
         transport: Arc::clone(&running.transport),
         address: running.member.me().address.clone(),

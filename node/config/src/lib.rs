@@ -152,6 +152,10 @@ pub struct LogsConfig {
     pub timezone: Timezone,
     /// The site of the logs. By default, the site of this node's region.
     pub site: Option<String>,
+    /// Whether to delete the rotated file `PATH.1` once its records are stored. The journal reader
+    /// of `watchfire setup` waits for that.
+    #[serde(default)]
+    pub spool: bool,
 }
 
 /// The `[detection]` section.

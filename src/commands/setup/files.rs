@@ -234,7 +234,8 @@ fn server_sections(installation: &Installation, arguments: &Arguments) -> String
          listen = {syslog:?}\n\
          \n\
          [[logs]]  # this machine's journal, from watchfire-journal.service\n\
-         path = {journal:?}\n"
+         path = {journal:?}\n\
+         spool = true\n"
     )
 }
 

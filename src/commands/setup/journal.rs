@@ -3,23 +3,30 @@
 //! A file, unlike a syslog connection, lets the node resume after a crash. The copy is also its own
 //! checkpoint: each line has its *cursor*, the entry's position in the journal, and a restart
 //! continues after the last one.
+//!
+//! The copy is a [spool](shipper::adapters::spool): while the node is behind, copying waits, and
+//! new entries stay in the journal.
 
 use super::service::{JOURNAL_UNIT, NODE_UNIT};
 use anyhow::{Context, Result, bail};
+use host::files::write_private;
 use serde_json::Value;
+use shipper::adapters::spool::rotated;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::time::Duration;
 
 pub const DIR: &str = "/var/lib/watchfire-journal";
 pub const COPY: &str = "/var/lib/watchfire-journal/journal.json";
 
-/// The size at which the copy is rotated. It holds about 60,000 entries.
-const ROTATE_BYTES: u64 = 32 << 20;
+/// The size at which the copy is rotated: about 8,000 entries. It is small because the copy is
+/// plain text. A smaller one would slow the node, which pauses for a second after each file.
+const ROTATE_BYTES: u64 = 4 << 20;
 
-/// The rotated files that are kept for a node that has fallen behind.
-const ROTATED_FILES: u32 = 3;
+/// The delay between checks of whether the node has deleted the rotated file.
+const WAIT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The length at which an entry is cut. The node rejects and counts a record of this size.
 const MAX_ENTRY_BYTES: u64 = 1 << 20;
@@ -65,22 +72,25 @@ pub fn copy() -> Result<()> {
 
 /// Removes any line that a crash left unfinished, and returns the cursor of the last entry.
 fn recover_cursor(path: &Path) -> io::Result<Option<String>> {
-    // The current file is empty or missing just after a rotation.
-    for file in [path.to_owned(), rotated(path, 1)] {
-        if !file.try_exists()? {
-            continue;
-        }
-
-        let bytes = fs::read(&file)?;
+    if path.try_exists()? {
+        let bytes = fs::read(path)?;
         let complete = bytes.iter().rposition(|byte| *byte == b'\n').map_or(0, |at| at + 1);
         if complete < bytes.len() {
-            open(&file)?.set_len(complete as u64)?;
+            open(path)?.set_len(complete as u64)?;
         }
-        if let Some(entry) = bytes[..complete].rsplit(|byte| *byte == b'\n').find_map(parse) {
-            return Ok(entry[CURSOR].as_str().map(String::from));
+        if let Some(cursor) = last_cursor(&bytes[..complete]) {
+            return Ok(Some(cursor));
         }
     }
-    Ok(None)
+
+    // The copy is empty or missing just after a rotation.
+    let saved = cursor_file(path);
+    saved.try_exists()?.then(|| fs::read_to_string(&saved)).transpose()
+}
+
+fn last_cursor(lines: &[u8]) -> Option<String> {
+    let entry = lines.rsplit(|byte| *byte == b'\n').find_map(parse)?;
+    entry[CURSOR].as_str().map(String::from)
 }
 
 /// Appends the entries of other programs to `path`, until the input ends.
@@ -131,18 +141,21 @@ fn open(path: &Path) -> io::Result<File> {
     File::options().create(true).append(true).open(path)
 }
 
-fn rotated(path: &Path, number: u32) -> PathBuf {
-    path.with_added_extension(number.to_string())
+/// Returns the file that keeps the last cursor of the rotated file, which the node deletes.
+fn cursor_file(path: &Path) -> PathBuf {
+    path.with_extension("cursor")
 }
 
+/// Renames the full copy, as soon as the node has stored and deleted the previous one.
 fn rotate(path: &Path) -> io::Result<()> {
-    for number in (1..ROTATED_FILES).rev() {
-        let file = rotated(path, number);
-        if file.try_exists()? {
-            fs::rename(file, rotated(path, number + 1))?;
-        }
+    while rotated(path).try_exists()? {
+        std::thread::sleep(WAIT_INTERVAL);
     }
-    fs::rename(path, rotated(path, 1))
+
+    if let Some(cursor) = last_cursor(&fs::read(path)?) {
+        write_private(&cursor_file(path), cursor.as_bytes()).map_err(io::Error::other)?;
+    }
+    fs::rename(path, rotated(path))
 }
 
 #[cfg(test)]
@@ -174,14 +187,34 @@ mod tests {
     }
 
     #[test]
+    fn slow_node_misses_no_entry() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("journal.json");
+        let entries: String = (1..=6).map(|cursor| entry(cursor, "ssh.service")).collect();
+
+        let mut stored = String::new();
+        std::thread::scope(|scope| {
+            let copier = scope.spawn(|| append(entries.as_bytes(), &path, 1).unwrap());
+            while !copier.is_finished() || rotated(&path).exists() {
+                std::thread::sleep(WAIT_INTERVAL);
+                if let Ok(text) = fs::read_to_string(rotated(&path)) {
+                    stored += &text;
+                    fs::remove_file(rotated(&path)).unwrap();
+                }
+            }
+        });
+        assert_eq!(stored + &fs::read_to_string(&path).unwrap(), entries);
+    }
+
+    #[test]
     fn crash_after_rotation_resumes_at_the_last_whole_entry() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("journal.json");
         assert_eq!(recover_cursor(&path).unwrap(), None);
 
-        let entries: String = (1..=9).map(|cursor| entry(cursor, "ssh.service")).collect();
+        let entries: String = (8..=9).map(|cursor| entry(cursor, "ssh.service")).collect();
         append(entries.as_bytes(), &path, 1).unwrap();
-        assert_eq!(fs::read_dir(&dir).unwrap().count(), 1 + ROTATED_FILES as usize);
+        fs::remove_file(rotated(&path)).unwrap();
         assert_eq!(recover_cursor(&path).unwrap().as_deref(), Some("9"));
 
         open(&path).unwrap().set_len(10).unwrap();

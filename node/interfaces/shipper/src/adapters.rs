@@ -1,3 +1,4 @@
 //! The parts of this crate that access files, sockets or other programs.
 
 pub mod positions;
+pub mod spool;

@@ -11,6 +11,7 @@ use super::retained_text::RetainedText;
 use super::sorting::{Probe, SortedPass, UnpackedInput};
 use super::{Error, ShipOutcome, ShipperContext, run_blocking};
 use crate::adapters::positions::{LogPosition, PinnedPath, is_growing};
+use crate::adapters::spool;
 use admin::SourceProgress;
 use datapath::client::{IngestClient, LogBuffer, SendProgress};
 use host::follow::{POLL_INTERVAL, Step};
@@ -172,7 +173,11 @@ impl Feed {
 
     /// Follows a log from its acknowledged position.
     pub fn follow(ctx: &ShipperContext, path: PathBuf) -> Result<Self, Error> {
-        let follower = match ctx.positions.followed(&path) {
+        let start = match ctx.positions.followed(&path) {
+            None if ctx.config.is_spool => spool::start(&path),
+            saved => saved,
+        };
+        let follower = match start {
             Some(at) => Follower::resume(&path, &at)?,
             None => Follower::new(&path),
         };
@@ -436,7 +441,14 @@ impl Feed {
                 return Ok(None);
             }
             let before = ctx.resolve_source(&mut position).await;
-            ActiveLog::start(ctx, position, before, Some(Arc::clone(&segment))).map(Some)
+            let current = ActiveLog::start(ctx, position, before, Some(Arc::clone(&segment)))?;
+
+            // The earlier files are acknowledged, and a restart now resumes in this one.
+            if ctx.config.is_spool {
+                spool::delete_previous(path, &segment).map_err(Error::Spool)?;
+                ctx.positions.forget_before(&segment)?;
+            }
+            Ok::<_, Error>(Some(current))
         };
 
         match started.await {

@@ -62,6 +62,8 @@ pub enum Error {
     Follow(#[from] follow::Error),
     #[error(transparent)]
     Sorting(#[from] pipeline::inputs::Error),
+    #[error("cannot delete the spool's rotated file; allow the node to write there: {0}")]
+    Spool(std::io::Error),
     #[error("internal error: the log reader panicked; please report this")]
     Panicked,
     #[error("the file was rotated while it was being opened: run the command again")]
@@ -96,6 +98,8 @@ pub struct ShipperConfig {
     pub resend: bool,
     /// Whether to follow the logs across growth and rotation until stopped.
     pub follow: bool,
+    /// Whether each followed log is a [spool](adapters::spool).
+    pub is_spool: bool,
     /// Whether to send the logs sequentially instead of merging them.
     pub sequential: bool,
     /// The longest time without an acknowledgement. Exceeding it fails, or warns when following.

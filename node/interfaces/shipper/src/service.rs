@@ -32,6 +32,7 @@ pub struct LogGroup {
     /// The time zone of timestamps that have none.
     pub timezone: Timezone,
     pub site: Option<String>,
+    pub is_spool: bool,
 }
 
 #[derive(Clone)]
@@ -112,6 +113,7 @@ impl LogFollowService {
             name: None,
             resend: false,
             follow: true,
+            is_spool: group.is_spool,
             sequential: false,
             timeout: ACK_TIMEOUT,
             warn: Box::new(move |problem| {

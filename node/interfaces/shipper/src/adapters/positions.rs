@@ -11,7 +11,7 @@ use host::rotation::{
     self, HEAD_BYTES, LogFile, MAX_PREFIX_BYTES, identifying_prefix, is_same_log,
 };
 use host::sealed::{self, Content};
-use host::segment::FollowCheckpoint;
+use host::segment::{FollowCheckpoint, Segment};
 use host::{Fingerprint, InputLocation, Packing, read as reading};
 use node_config::adapters::cluster_files::{self, operator_config};
 use parsers::{Checkpoint, Decoder, DecoderOptions};
@@ -325,9 +325,29 @@ impl PositionStore {
         candidate
     }
 
+    fn file_of(&self, source: &str) -> PathBuf {
+        let hash = blake3::hash(source.as_bytes()).to_hex();
+        self.dir.join(format!("{}.json", &hash[..16]))
+    }
+
+    /// Deletes the positions in the earlier files of a followed log.
+    pub(crate) fn forget_before(&mut self, segment: &Segment) -> Result<(), Error> {
+        let is_earlier =
+            |at: &FollowCheckpoint| at.path == segment.path && at.segment < segment.number;
+        let earlier =
+            self.all.values().filter(|position| position.followed.as_ref().is_some_and(is_earlier));
+        let sources: Vec<String> = earlier.map(|position| position.source.clone()).collect();
+
+        for source in sources {
+            self.all.remove(&source);
+            let path = self.file_of(&source);
+            std::fs::remove_file(&path).map_err(|error| files::Error::Io { path, error })?;
+        }
+        Ok(())
+    }
+
     pub fn save(&mut self, position: &LogPosition) -> Result<(), Error> {
-        let hash = blake3::hash(position.source.as_bytes()).to_hex();
-        let path = self.dir.join(format!("{}.json", &hash[..16]));
+        let path = self.file_of(&position.source);
         let bytes = serde_json::to_vec(position)
             .map_err(|e| files::Error::Content { path: path.clone(), reason: e.to_string() })?;
         self.all.insert(position.source.clone(), position.clone());
