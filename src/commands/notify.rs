@@ -260,6 +260,14 @@ fn format_channel(view: &ChannelView) -> String {
     if view.filter.incidents {
         text.push_str(", incidents");
     }
+    if !view.filter.classes.is_empty() {
+        let classes: Vec<_> = view.filter.classes.iter().map(|class| class.name()).collect();
+        _ = write!(text, ", class {}", classes.join(" or "));
+    }
+    if !view.filter.about.is_empty() {
+        let names: Vec<&str> = view.filter.about.iter().map(Text::as_str).collect();
+        _ = write!(text, ", about {}", visible(&names.join(" or ")));
+    }
     if let Some(query) = &view.filter.query {
         _ = write!(text, ", matching {}", visible(query));
     }

@@ -27,6 +27,7 @@ fn cluster_reports_impossible_travel_across_sites() {
         webhook
     });
     cluster.settle();
+    assert!(cluster.run("notify list").contains(", about zone=dmz"));
     for (node, secs, address) in [("eu-1", 0, BERLIN), ("ap-1", 900, TOKYO)] {
         let log = ["ann", "robot"].map(|user| logon(secs, user, address)).concat();
         fs::write(dir.join(node), log).unwrap();
