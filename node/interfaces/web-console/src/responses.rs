@@ -224,7 +224,7 @@ fn approval(
     }
 }
 
-/// Renders the incident of a run, and the finding for which it was started.
+/// Renders the finding for which a run was started, and that finding's incident.
 fn evidence(run: &RunSummary, findings: Option<&FindingSnapshot>, now: Timestamp) -> Markup {
     let Some(id) = &run.finding else {
         return html! { p { (visible(&run.by)) " started this run without a finding." } };
@@ -243,20 +243,25 @@ fn evidence(run: &RunSummary, findings: Option<&FindingSnapshot>, now: Timestamp
 
     let incident =
         found.and_then(|(snapshot, id)| snapshot.incident_of(id)).map(|incident| &incident.summary);
-    let (severity, title) = incident
-        .map_or((record.effective_severity(), record.name()), |summary| {
-            (summary.severity, &*summary.title)
-        });
     let samples = [("Rules", &record.rules), ("Targets", &record.targets)];
 
     html! {
-        p { (badge(severity)) a href={ "/threats/" (id) } { b { (visible(title)) } } }
+        // The badge is the finding's, because a High finding can belong to a Low incident.
+        p {
+            (badge(record.effective_severity()))
+            a href={ "/threats/" (id) } { b { (record.name()) ", " (visible(&run.entity)) } } ": "
+            (plural(record.verdicts(), "matching event", "matching events")) ", last seen "
+            (time_tag(record.last_seen, now))
+        }
         dl.facts {
-            dt { "Finding" }
-            dd {
-                (record.name()) ", " (visible(&run.entity)) ": "
-                (plural(record.verdicts(), "matching event", "matching events")) ", last seen "
-                (time_tag(record.last_seen, now))
+            @if let Some(incident) = incident {
+                dt { "Incident" }
+                dd {
+                    @if incident.severity > record.effective_severity() {
+                        (badge(incident.severity))
+                    }
+                    (visible(&incident.title))
+                }
             }
             @for (label, sample) in samples.into_iter().filter(|(_, sample)| sample.distinct() > 0)
             {
