@@ -5,6 +5,7 @@ use crate::prompt::{ClusterArgs, emit, progress_bar};
 use admin::ArchiveObject;
 use anyhow::{Result, anyhow, ensure};
 use clap::{Args, Subcommand};
+use formatting::plural;
 use search::TimeRange;
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -81,7 +82,7 @@ pub async fn run(ArchiveCommand::Export(args): &ArchiveCommand) -> Result<ExitCo
         eprintln!("watchfire: not exported: {problem}");
     }
     emit(args.common.output, &json!({ "files": files, "missing": missing }), || {
-        format!("wrote {exported} segments to {}", args.to.display())
+        format!("wrote {} to {}", plural(exported, "segment", "segments"), args.to.display())
     })?;
     Ok(exit::success_if(missing.is_empty()))
 }

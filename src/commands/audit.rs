@@ -10,6 +10,7 @@ use admin::AuditPage;
 use anyhow::{Context as _, Result};
 use audit_log::adapters::log_file::{AuditLine, ChainLink, read, verify_chain};
 use clap::{Args, Subcommand};
+use formatting::plural;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -115,7 +116,7 @@ async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
 
     emit(args.common.output, &json!({ "checked": checked, "broken": problems }), || {
         if problems.is_empty() {
-            format!("{checked} entries verified")
+            format!("{} verified", plural(checked as u64, "entry", "entries"))
         } else {
             problems.join("\n")
         }

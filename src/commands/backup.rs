@@ -3,6 +3,7 @@
 use crate::prompt::{OutputArgs, emit};
 use anyhow::Result;
 use clap::{Args, Subcommand};
+use formatting::plural;
 use node_config::adapters::backup::{self, BackupManifest};
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -67,6 +68,7 @@ fn report(printed: &OutputArgs, manifest: BackupManifest, verb: &str, path: &Pat
     let path = path.display().to_string();
     let value = json!({ "node": node, "cluster": cluster, "files": files.len(), "backup": path });
     emit(printed.output, &value, || {
-        format!("{node} of cluster {cluster}: {} files {verb} {path}", files.len())
+        let count = plural(files.len() as u64, "file", "files");
+        format!("{node} of cluster {cluster}: {count} {verb} {path}")
     })
 }

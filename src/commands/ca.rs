@@ -11,6 +11,7 @@ use crate::prompt::LocalChangeArgs;
 use anyhow::{Context, Result, bail};
 use bootstrap::{Identity, Role, authority};
 use clap::{Args, Subcommand};
+use formatting::plural;
 use host::clock::now;
 use host::files::{read, write, write_private};
 use node_config::adapters::cluster_files::write_key_pair;
@@ -153,9 +154,9 @@ fn run_issue(args: &IssueArgs) -> Result<()> {
     let path = |extension| display_path(dir, &format!("{}.{extension}", args.name));
     let certificate = path("pem");
     let key = path("key");
-    let text = format!("{certificate}: {identity}, valid for {} days", args.days);
-    let plan =
-        format!("new certificate for {identity}, valid for {} days: {certificate}", args.days);
+    let days = plural(args.days, "day", "days");
+    let text = format!("{certificate}: {identity}, valid for {days}");
+    let plan = format!("new certificate for {identity}, valid for {days}: {certificate}");
     let identity = identity.to_string();
     let value = json!({ "certificate": certificate, "key": key, "identity": identity });
     args.local.report(&plan, value, || text)

@@ -10,6 +10,7 @@ use admin::{CommitOutcome, MemberStatus, MembershipChange, NodeResults};
 use anyhow::Result;
 use bootstrap::NodeStatus;
 use clap::{Args, Subcommand};
+use formatting::plural;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
@@ -249,8 +250,8 @@ fn print_health<'a>(
     for name in names {
         let view = health.get(name);
         let remaining = view.and_then(|view| view.certificate_secs);
-        let remaining =
-            remaining.map_or_else(|| "-".into(), |remaining| format!("{} days", days(remaining)));
+        let remaining = remaining
+            .map_or_else(|| "-".into(), |remaining| plural(days(remaining), "day", "days"));
         // Further warnings go on their own lines, indented past the first two columns.
         let warnings = view.map_or("-".into(), |view| match &view.warnings[..] {
             [] => "none".into(),

@@ -9,7 +9,7 @@ use anyhow::Result;
 use bootstrap::{FindingQuery, ReplicatedFinding, TriageStatus, TriageUpdate};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use domain::{Classification, Severity, Text};
-use formatting::number;
+use formatting::{number, plural};
 use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::FindingView;
 use report::evidence::rules_json;
@@ -288,8 +288,8 @@ async fn list(args: &ListArgs) -> Result<()> {
 
     let shown = number(listing.records.len() as u64);
     let all = number(listing.matching);
-    let known = number(listing.total);
-    print(&format!("{text}{shown} of {all}; {} has {known} findings\n", listing.node))
+    let known = plural(listing.total, "finding", "findings");
+    print(&format!("{text}{shown} of {all}; {} has {known}\n", listing.node))
 }
 
 async fn show(args: &ShowArgs) -> Result<()> {

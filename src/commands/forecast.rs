@@ -17,7 +17,7 @@ use ::forecast::windows::{Threshold, WindowRule};
 use ::forecast::{ForecastConfig, Grid, RowPolicy};
 use anyhow::{Context, Result, bail};
 use clap::ValueEnum;
-use formatting::visible;
+use formatting::{plural, visible};
 use host::{ByteSource, InputLocation};
 use indicatif::ProgressBar;
 use report::forecasting::table::{self, SeriesWindow};
@@ -245,7 +245,8 @@ fn forecast_table(
     if to_terminal {
         return output::print_forecasts(&results, all);
     }
-    eprintln!("{all} series forecast ({weak} with low confidence), {critical} critical windows");
+    let windows = plural(critical as u64, "critical window", "critical windows");
+    eprintln!("{all} series forecast ({weak} with low confidence), {windows}");
     Ok(())
 }
 

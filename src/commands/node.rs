@@ -13,6 +13,7 @@ use clap::Args;
 use detection::rules::RuleSet;
 #[cfg(feature = "simulate")]
 use experiment_runner::ExperimentRunner;
+use formatting::plural;
 use node_config::adapters::cluster_files::{node_config, open_or_create_vault};
 use node_config::{DetectionConfig, NodeConfig};
 use pipeline::adapters::documents::{self, DocumentStore};
@@ -186,7 +187,10 @@ async fn drain(member: &Member) {
     let name = &member.me().name;
     match member.hand_over(DRAIN_TIMEOUT).await {
         0 => println!("{name} has handed over its workloads"),
-        left => println!("{name} still owns {left} workloads, which fail over if they can"),
+        left => {
+            let workloads = plural(left as u64, "workload", "workloads");
+            println!("{name} still owns {workloads}, which will fail over if possible");
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use crate::prompt::{ClusterArgs, Output, OutputArgs, emit, emit_field, print_jso
 use admin::{CommitOutcome, Error};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand, ValueEnum};
-use formatting::visible;
+use formatting::{plural, visible};
 use response::check::ProblemLevel;
 use response_service::message::{self, ReplayMatch};
 use serde_json::json;
@@ -242,10 +242,13 @@ async fn replay(args: &ReplayArgs) -> Result<()> {
         if all.matched > all.latest.len() as u64 {
             text += &format!("showing the latest {}\n", all.latest.len());
         }
+        let findings = plural(all.findings, "finding", "findings");
+        let period = plural(days.into(), "day", "days");
         format!(
-            "{text}matched {} of {} findings in the last {days} days; {} of the matches are \
-             labelled as false positives. No actions were run",
-            all.matched, all.findings, all.false_positives
+            "{text}matched {} of {findings} in the last {period}, including {}. \
+             No actions were run",
+            all.matched,
+            plural(all.false_positives, "labelled false positive", "labelled false positives")
         )
     })
 }

@@ -317,10 +317,8 @@ async fn wait(cluster: &ClusterClient, erasures: &[Erasure]) -> Result<NodeResul
                 tokio::time::Instant::now() > catch_up_deadline
             }
         };
-        let progress = format!(
-            "{} segments left",
-            reachable().map(|status| status.pending_segments).sum::<usize>()
-        );
+        let pending = reachable().map(|status| status.pending_segments as u64).sum();
+        let progress = format!("{} left", plural(pending, "segment", "segments"));
         if stall.is_stalled(&bar, progress) || reachable().all(is_settled) {
             bar.finish_and_clear();
             return Ok(nodes);
@@ -350,7 +348,8 @@ impl ErasureState {
                 incomplete("behind; it erases when it has caught up".into())
             }
             Ok(status) if !status.complete => {
-                incomplete(format!("erasing, {} segments left", status.pending_segments))
+                let segments = plural(status.pending_segments as u64, "segment", "segments");
+                incomplete(format!("erasing, {segments} left"))
             }
             Ok(status) => {
                 let erasures = plural(status.erasures as u64, "erasure", "erasures");

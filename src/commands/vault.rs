@@ -9,6 +9,7 @@ use admin::{ClusterClient, NodeResults};
 use anyhow::{Context as _, Result, bail};
 use clap::{Args, Subcommand};
 use encryption::{Scope, VaultStatus};
+use formatting::plural;
 use host::files::Readers;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -170,8 +171,8 @@ async fn wait(
         }
 
         let reachable = || nodes.values().flatten();
-        let progress =
-            format!("{} files left", reachable().map(|status| status.pending_files).sum::<usize>());
+        let pending = reachable().map(|status| status.pending_files as u64).sum();
+        let progress = format!("{} left", plural(pending, "file", "files"));
         if stall.is_stalled(&bar, progress)
             || reachable().all(|status| status.complete || status.error.is_some())
         {
@@ -210,7 +211,7 @@ fn describe(status: &VaultStatus) -> String {
         Some(error) => format!("FAILED: {error}"),
         None if status.complete => sealed.to_owned(),
         None if status.pending_files == 0 => "has not finished yet".into(),
-        None => format!("migrating, {} files left", status.pending_files),
+        None => format!("migrating, {} left", plural(status.pending_files as u64, "file", "files")),
     };
 
     if !status.keys.is_empty() {

@@ -57,7 +57,7 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     let refused = try_run(dir, &["bundle", "register", "good.log"]).unwrap_err();
     assert!(refused.contains("self-test"), "{refused}");
     let plan = try_run(dir, &["bundle", "register", "good.model", "--plan"]).unwrap();
-    assert!(plan.contains("3 nodes fetch and test the bundle"), "{plan}");
+    assert!(plan.contains("3 nodes will fetch and test the bundle"), "{plan}");
     try_run(dir, &["bundle", "register", "good.log", "--plan"]).unwrap_err();
     let stdout = try_run(dir, &["bundle", "register", "good.model"]).unwrap();
     assert!(stdout.contains("bundle 1 is registered"), "{stdout}");
@@ -99,7 +99,7 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     std::fs::write(dir.join("isolate.json"), PLAYBOOK).unwrap();
     let plan = try_run(dir, &["playbook", "publish", "isolate.json", "--plan"]).unwrap();
     assert!(
-        plan.contains("3 nodes store a new version of isolate (earlier versions: 0)"),
+        plan.contains("3 nodes will store a new version of isolate (earlier versions: 0)"),
         "{plan}"
     );
     let none = try_run(dir, &["playbook", "list"]).unwrap();

@@ -11,7 +11,7 @@ use detection::calibration::Budget;
 use detection::incidents::group;
 use detection::rules::RuleSet;
 use domain::{Finding, FindingId, Incident};
-use formatting::{number, visible};
+use formatting::{plural, visible};
 use serde_json::json;
 use standalone::RunRequest;
 use std::collections::BTreeMap;
@@ -137,12 +137,12 @@ fn table(args: &CompareArgs, rows: &[ComparedIncident], events: u64) -> String {
     }
 
     let count = |found_by| rows.iter().filter(|row| row.found_by() == found_by).count();
-    let both = count(FoundBy::Both);
+    let both = plural(count(FoundBy::Both) as u64, "incident", "incidents");
     let only_a = count(FoundBy::OnlyA);
     let only_b = count(FoundBy::OnlyB);
-    let events = number(events);
+    let events = plural(events, "event", "events");
     format!(
-        "{text}{events} events analyzed; {both} incidents found by both bundles; {only_a} only \
+        "{text}{events} analyzed; {both} found by both bundles; {only_a} only \
          by A ({}), {only_b} only by B ({})",
         visible(&args.a),
         visible(&args.b)

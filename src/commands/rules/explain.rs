@@ -13,6 +13,7 @@ use anyhow::Result;
 use clap::Args;
 use detection::rules::{EventView, RuleDiagnoser};
 use domain::RuleHit;
+use formatting::plural;
 use pipeline::adapters::documents::RULES;
 use pipeline::adapters::parsers::PARSERS;
 use serde_json::json;
@@ -76,7 +77,8 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         let quarantine = replay.finish(on_event);
         if let Some(first) = quarantine.records.first() {
             let count = quarantine.records.len() as u64 + quarantine.overflow;
-            eprintln!("watchfire: {input}: {count} malformed records: {}", first.reason);
+            let records = plural(count, "malformed record", "malformed records");
+            eprintln!("watchfire: {input}: {records}: {}", first.reason);
         }
     }
 
@@ -105,7 +107,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
 
 /// Prints the matching records and, for a correlation, the match counts of its rules.
 fn print_matches(summary: &MatchSummary, counted: &[(String, String)]) {
-    println!("{} records read, {} match", summary.records, summary.matches);
+    println!("{} read, {} matched", plural(summary.records, "record", "records"), summary.matches);
     for record in &summary.first {
         print_record(record);
     }

@@ -225,7 +225,7 @@ fn check_expectation(
     let problem = match expected {
         Expectation::Fires if own.is_empty() => "did not fire".to_owned(),
         Expectation::Counted(count) if own.len() != count => {
-            format!("fired {} times instead of {count}", own.len())
+            format!("fired {} instead of {count}", plural(own.len() as u64, "time", "times"))
         }
         Expectation::Quiet if !own.is_empty() => {
             let fields = own[0].fields.iter().map(|(name, value)| format!("{name}={value}"));
@@ -240,7 +240,8 @@ fn check_expectation(
     } else {
         others.into_iter().collect::<Vec<_>>().join(", ")
     };
-    Some(format!("{problem} on {events} records; other rules that fired: {instead}"))
+    let records = plural(events as u64, "record", "records");
+    Some(format!("{problem} on {records}; other rules that fired: {instead}"))
 }
 
 /// The kinds of test case that a rule has.

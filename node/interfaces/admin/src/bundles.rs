@@ -8,6 +8,7 @@ use super::client::node_errors;
 use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};
 use coordination::control_log::Command;
 use detection::bundle::Bundle;
+use formatting::plural;
 use model_service::rollout::client::{self, Promotion, hex_hash};
 use model_service::rollout::message::{BundleView, LocalBundleState, RolloutStage, RolloutStatus};
 use model_service::rollout::signatures::Provenance;
@@ -53,7 +54,8 @@ impl Rollouts {
 
         Ok(match step {
             BundleStep::Shadow => format!(
-                "{all} nodes score a sample of their events with bundle {version} in shadow mode"
+                "{} a sample of events with bundle {version} in shadow mode",
+                plural(all as u64, "node scores", "nodes score")
             ),
             BundleStep::Canary(region) => {
                 let nodes = reachable().filter(|status| status.region == *region);
@@ -66,9 +68,9 @@ impl Rollouts {
                 }
                 let ready = nodes.clone().filter(is_ready).count();
                 format!(
-                    "{} nodes in {region} switch to bundle {version} ({ready} have fetched and \
-                     tested it); other regions keep {active}",
-                    nodes.count()
+                    "{} in {region} will switch to bundle {version} (fetched and tested on \
+                     {ready}); other regions keep {active}",
+                    plural(nodes.count() as u64, "node", "nodes")
                 )
             }
             BundleStep::Activate => format!(
@@ -114,14 +116,14 @@ impl ClusterClient {
         let hash = hex_hash(bytes);
         let all = self.rollouts().await?;
         let known = all.latest.bundles.iter().find(|(_, bundle)| bundle.hash == hash);
-        let nodes = all.nodes.len();
+        let nodes = plural(all.nodes.len() as u64, "node", "nodes");
         Ok(match known {
             Some((version, _)) => format!("no change: already registered as bundle {version}"),
             None if promotion == Promotion::Automatic => format!(
-                "{nodes} nodes fetch and test the bundle; it is then promoted to shadow, canary \
+                "{nodes} will fetch and test the bundle; it is then promoted to shadow, canary \
                  and active as long as its checks pass"
             ),
-            None => format!("{nodes} nodes fetch and test the bundle; it is not activated"),
+            None => format!("{nodes} will fetch and test the bundle; it is not activated"),
         })
     }
 

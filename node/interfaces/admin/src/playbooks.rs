@@ -7,6 +7,7 @@
 use super::{ClusterClient, CommitOutcome, Error};
 use cluster::BoxFuture;
 use coordination::control_log::Command;
+use formatting::plural;
 use model_service::rollout::client::{self, hex_hash};
 use model_service::rollout::message::PlaybookView;
 use model_service::rollout::playbook_name;
@@ -39,9 +40,9 @@ impl ClusterClient {
         Ok(match published {
             Some((version, _)) => format!("no change: already version {version} of {name}"),
             None => format!(
-                "{} nodes store a new version of {name} (earlier versions: {}); the active \
+                "{} will store a new version of {name} (earlier versions: {}); the active \
                  version is unchanged",
-                all.nodes.len(),
+                plural(all.nodes.len() as u64, "node", "nodes"),
                 versions.map_or(0, BTreeMap::len)
             ),
         })
