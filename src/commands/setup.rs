@@ -20,6 +20,7 @@ use host::tls::TlsOptions;
 use node_config::NodeConfig;
 use node_config::adapters::cluster_files::{load_identity, node_config};
 use rustls::pki_types::ServerName;
+use search::SearchRequest;
 use std::fs::File;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, TcpListener, UdpSocket};
 use std::path::Path;
@@ -32,6 +33,23 @@ const READY_TIMEOUT: Duration = Duration::from_secs(90);
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Time allowed for the journal's first entries to become searchable.
+const FIRST_RECORDS_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// The delay before each search for them. It is long because every search is audited.
+const SEARCH_INTERVAL: Duration = Duration::from_secs(2);
+
+const BLOCKING_ALLOWED: &str = "\
+Playbooks may now change this machine's firewall. To block an address, first name the networks that
+must never be blocked, and install a playbook:
+
+  watchfire respond setup --example > response.toml    # then add your network to `operators`
+  sudo watchfire respond setup response.toml
+  watchfire playbook sample block-address > block.json
+  sudo watchfire playbook publish block.json
+  sudo watchfire playbook activate \"block address\" 1
+  sudo watchfire respond run \"block address\" --set address=203.0.113.7";
 
 const AFTER_HELP: &str = "\
 Installs a systemd service with the web console over HTTPS, a syslog listener and this machine's
@@ -102,7 +120,8 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     let config = node_config(Path::new(CONFIG))?;
     files::ensure_console_certificate(&installation)?;
 
-    if !installation.is_complete || !service::is_installed() {
+    let was_installed = installation.is_complete && service::is_installed();
+    if !was_installed {
         service::install()?;
     }
     // Only once: after the loss of its disk, a node must not found a second, empty cluster.
@@ -119,7 +138,19 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     }
     service::start()?;
     wait_until_ready(&config)?;
-    crate::block_on(print_summary(&installation, &config))
+
+    if was_installed && arguments.allow_blocking {
+        println!("The service has restarted.");
+    } else {
+        if !was_installed && Path::new(SERVER_CLUSTER).exists() {
+            crate::block_on(wait_for_first_records())?;
+        }
+        crate::block_on(print_summary(&installation, &config))?;
+    }
+    if arguments.allow_blocking {
+        println!("\n{BLOCKING_ALLOWED}");
+    }
+    Ok(())
 }
 
 fn resume(installation: Installation, arguments: &Arguments) -> Result<Installation> {
@@ -201,6 +232,28 @@ fn wait_until_ready(config: &NodeConfig) -> Result<()> {
         }
         std::thread::sleep(POLL_INTERVAL);
     }
+}
+
+/// Waits until a search finds something, because a node is ready before it has read its logs.
+async fn wait_for_first_records() -> Result<()> {
+    let cluster = ClusterClient::open(Path::new(SERVER_CLUSTER))?;
+    let request = SearchRequest { query: "*".into(), limit: Some(1), ..SearchRequest::default() };
+    let found = async {
+        loop {
+            tokio::time::sleep(SEARCH_INTERVAL).await;
+            if cluster.search(&request).await.is_ok_and(|page| page.matched > 0) {
+                break;
+            }
+        }
+    };
+
+    if tokio::time::timeout(FIRST_RECORDS_TIMEOUT, found).await.is_err() {
+        eprintln!(
+            "watchfire: this machine's journal is not searchable yet; if that lasts, see `sudo \
+             journalctl -u 'watchfire*'`"
+        );
+    }
+    Ok(())
 }
 
 async fn print_summary(installation: &Installation, config: &NodeConfig) -> Result<()> {

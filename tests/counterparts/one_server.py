@@ -58,6 +58,7 @@ def install(server: Machine, sender: Machine) -> None:
 
     server.run("logger written before setup")
     link = find(f"({CONSOLE}/\\S+)", server.run(guide("Install")))
+    assert "_HOSTNAME" in server.run("watchfire search '* | head 1'")
     shutil.copy(server.path("/etc/watchfire/console.pem"), sender.path("/srv"))
     sender.run(f"{CURL} '{link}'")
     wait_for_events(server, "written before setup", 1)
@@ -74,7 +75,8 @@ def install(server: Machine, sender: Machine) -> None:
 
 
 def block_and_undo(server: Machine, sender: Machine) -> None:
-    server.run(guide("Allow blocking"))
+    allowed = server.run(guide("Allow blocking"))
+    assert "may now change this machine's firewall" in allowed and CONSOLE not in allowed, allowed
     connect = f"{CURL} --connect-timeout 2 --interface {ATTACKER} {CONSOLE}/livez"
     sender.run(f"ip address add {ATTACKER}/32 dev eth0")
     sender.wait_for(connect)
