@@ -348,7 +348,7 @@ async fn list(args: &ListArgs) -> Result<()> {
     let mut wanted = IncidentSelection::new(args.status.as_deref(), assignee)?;
     let search =
         admin::query::Query::parse(args.search.as_deref().unwrap_or_default(), admin::now())?;
-    let (source, _) = args.common.open().await?;
+    let (source, backend) = args.common.open().await?;
     wanted.is_folded = args.folded.then_some(true);
     wanted.findings = source.matching_ids(&search).await?;
 
@@ -367,6 +367,13 @@ async fn list(args: &ListArgs) -> Result<()> {
     let page = all.iter().copied().skip(args.offset).take(limit);
     if is_json {
         return print_json(&page.map(incident_record_json).collect());
+    }
+    if list.incidents.is_empty() {
+        let advice = match backend {
+            Backend::Cluster(_) => "to see which logs arrive, open Manage > Sources in the console",
+            Backend::Local(_) => "the summary of `watchfire detect` says which logs it has read",
+        };
+        return print(&format!("no incidents yet; {advice}\n"));
     }
     if all.is_empty() {
         let total = plural(list.incidents.len() as u64, "incident", "incidents");

@@ -63,6 +63,7 @@ def install(server: Machine, sender: Machine) -> None:
     sender.run(f"{CURL} '{link}'")
     wait_for_events(server, "written before setup", 1)
     assert f"{CONSOLE}/" in server.run(guide("Sign in"))
+    assert "no incidents yet" in server.run("watchfire incidents list")
     assert "journal.json" not in server.run("watchfire cluster status")
     assert "secrets" in server.run("watchfire vault status")
     server.refuses("runuser -u nobody watchfire incidents list", "with `sudo`")
