@@ -26,6 +26,11 @@ pub fn default_cluster() -> &'static str {
     if has_server && !Path::new(LOCAL_CLUSTER).exists() { SERVER_CLUSTER } else { LOCAL_CLUSTER }
 }
 
+/// Returns whether there is a local cluster, even one that is down or that needs `sudo`.
+pub fn has_local_cluster() -> bool {
+    default_cluster() == SERVER_CLUSTER || Path::new(LOCAL_CLUSTER).exists()
+}
+
 fn local_cluster_name() -> &'static str {
     match default_cluster() {
         SERVER_CLUSTER => "the service watchfire@server",

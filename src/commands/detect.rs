@@ -1,5 +1,6 @@
 //! `watchfire detect`: analyzes logs and reports findings with explanations.
 
+use crate::backend::has_local_cluster;
 use crate::commands::rules::{RuleStore, load_rules};
 use crate::dates::DateArgs;
 use crate::networks::NetworkArgs;
@@ -20,6 +21,7 @@ use indicatif::ProgressBar;
 use platform::process::stop_signal;
 use report::model::{SourceFormat, SourceReport};
 use report::{RunReport, page, terminal, words};
+use response::actions::shell_quote;
 use search::TimeRange;
 use standalone::{Outlines, RejectedInput, RunHandles, RunRequest, TimelineFile};
 use std::net::{SocketAddr, TcpListener};
@@ -392,8 +394,15 @@ fn triage_hint(arguments: &Arguments, report: &RunReport) -> String {
     let Some(incident) = report.incidents.first().filter(|_| !arguments.no_state) else {
         return String::new();
     };
-    let dir = arguments.state.as_ref().map(|dir| format!("={}", dir.display()));
-    format!("Triage  watchfire incidents show {} --state{}\n", incident.id, dir.unwrap_or_default())
+    format!("Triage  watchfire incidents show {} {}\n", incident.id, state_option(arguments))
+}
+
+/// Returns the option that selects this run's state in other commands, quoted for a shell.
+fn state_option(arguments: &Arguments) -> String {
+    match &arguments.state {
+        Some(dir) => format!("--state={}", shell_quote(&dir.to_string_lossy())),
+        None => "--state".to_owned(),
+    }
 }
 
 /// Writes the report, prints the summary and returns the exit code.
@@ -404,6 +413,11 @@ fn finish(
     verbose: bool,
     only_shipped: bool,
 ) -> Result<ExitCode> {
+    // Without the option, `explain` tries the local cluster and then the default directory.
+    if arguments.state.is_some() || has_local_cluster() {
+        report.outputs.state_option = Some(state_option(arguments));
+    }
+
     // The summary is printed even if the report cannot be written.
     let written = match &arguments.report {
         Some(path) => write_report(path, &mut report),

@@ -75,6 +75,16 @@ def install(server: Machine, sender: Machine) -> None:
     assert server.run(CHECKSUMS) == before
 
 
+def explain_as_suggested(server: Machine) -> None:
+    line = "Jan  1 10:00:%g gate sshd[1]: Failed password for root from 198.51.100.9 port 4000 ssh2"
+    server.run(f"seq --format '{line}' 10 59 > auth.log")
+    home = "XDG_STATE_HOME=/srv/state"
+    for options in ["--state 'case 1'", ""]:
+        summary = server.run(f"{home} watchfire detect auth.log {options}")
+        command = find("(watchfire explain .* --state.*)", summary)
+        assert "198.51.100.9" in server.run(f"{home} {command}")
+
+
 def block_and_undo(server: Machine, sender: Machine) -> None:
     allowed = server.run(guide("Allow blocking"))
     assert "may now change this machine's firewall" in allowed and CONSOLE not in allowed, allowed
@@ -175,6 +185,7 @@ def run(cluster: Cluster) -> None:
         sender.run(guide("Connect rsyslog") + guide("Simulate an attack"))
         server.wait_for(HAS_INCIDENT)
 
+        explain_as_suggested(server)
         block_and_undo(server, sender)
         catch_up(server)
         restart(server)

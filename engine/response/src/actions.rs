@@ -36,7 +36,7 @@ mod tests;
 pub mod traffic;
 
 pub use execution::{ActionExecution, ExecutionMode, ExecutionStep};
-pub use host::{ExecutionHost, SshLogin};
+pub use host::{ExecutionHost, SshLogin, shell_quote};
 pub use identity::disables_account;
 pub use redact::redact_urls;
 pub use routing::{Error, tasks};

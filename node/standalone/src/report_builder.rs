@@ -107,6 +107,7 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
         losses: request.losses.totals(),
         outputs: OutputPaths {
             report: None,
+            state_option: None,
             findings: request.output.as_ref().map(|path| path.display().to_string()),
         },
         accounts: tally.accounts.top(MAX_ACCOUNTS),

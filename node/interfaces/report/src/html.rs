@@ -212,7 +212,7 @@ fn footer(report: &RunReport) -> Markup {
 
             ul {
                 li {
-                    code { "watchfire explain " (id) }
+                    code { (report.outputs.explain_command(&id)) }
                     " shows why a finding was reported; with --verify it also reproduces the "
                     "score."
                 }

@@ -258,6 +258,19 @@ pub struct OutputPaths {
     pub report: Option<String>,
     /// The findings, as JSON Lines.
     pub findings: Option<String>,
+    /// The option with which other commands find this run's state, if they need one.
+    #[serde(skip)]
+    pub state_option: Option<String>,
+}
+
+impl OutputPaths {
+    /// Returns the command that explains one of this run's findings.
+    pub(crate) fn explain_command(&self, id: &str) -> String {
+        match &self.state_option {
+            Some(option) => format!("watchfire explain {id} {option}"),
+            None => format!("watchfire explain {id}"),
+        }
+    }
 }
 
 /// The complete results of one run. `verdicts.total` equals the number of events in all sources.

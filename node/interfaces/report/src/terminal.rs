@@ -366,7 +366,7 @@ fn recall(page: &mut TextPage, report: &RunReport) {
 
 fn next_steps(page: &mut TextPage, report: &RunReport) {
     if let Some(finding) = report.ranked().first() {
-        page.note("Explain", &format!("watchfire explain {}", &finding.id.to_string()[..12]));
+        page.command("Explain", &report.outputs.explain_command(&finding.id.to_string()[..12]));
     }
     match &report.outputs.report {
         Some(path) => page.note("Report", &format!("{} (open it in a browser)", visible(path))),

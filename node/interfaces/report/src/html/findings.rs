@@ -127,7 +127,7 @@ fn finding_details(report: &RunReport, finding: &Finding, open: bool) -> Markup 
                 }
                 @if examples.is_empty() { p.soft { "No example events stored." } }
                 p.go {
-                    code { "watchfire explain " (&finding.id.to_string()[..12]) }
+                    code { (report.outputs.explain_command(&finding.id.to_string()[..12])) }
                     span.id { (finding.id) }
                 }
             }

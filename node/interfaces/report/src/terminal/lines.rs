@@ -101,6 +101,12 @@ impl TextPage {
         let first = self.paint(DIM, &format!("{name:<NOTE_WIDTH$}"));
         self.write_wrapped(&first, NOTE_WIDTH, text, "");
     }
+
+    /// Like [`Self::note`], but on one line, so that the command can be copied.
+    pub(super) fn command(&mut self, name: &str, command: &str) {
+        let label = self.paint(DIM, &format!("{name:<NOTE_WIDTH$}"));
+        self.out += &format!("{label}{command}\n");
+    }
 }
 
 /// Wraps `text` to lines of at most `width` characters. A longer word, such as a path or an ID,
