@@ -12,6 +12,7 @@ mod census;
 
 use crate::segment::filter::RowFilter;
 use crate::segment::read::Group;
+use crate::segment::runs::rows_by_run;
 use crate::segment::{SCHEMA, SITE, SOURCE};
 use cells::{Cells, FieldReader, Occurrences, count_values};
 use detection::rules::{EventView, RuleSet, WindowValues};
@@ -144,33 +145,27 @@ impl<'a> Scanner<'a> {
     fn select(&mut self, group: &Group<'_>, rows: Vec<usize>) -> Result<Vec<usize>> {
         match self.selector {
             Selector::Filter(filter) if filter.predicates.is_empty() => Ok(rows),
-            Selector::Filter(filter) => self.filter(group, rows, filter),
+            Selector::Filter(filter) => self.filter(group, &rows, filter),
             Selector::Events(matches) => {
                 try_retain(rows, |row| self.with_event(group, row, |view, _| matches(view)))
             }
         }
     }
 
-    fn filter(
-        &mut self,
-        group: &Group<'_>,
-        rows: Vec<usize>,
-        filter: &Filter,
-    ) -> Result<Vec<usize>> {
+    fn filter(&mut self, group: &Group<'_>, rows: &[usize], filter: &Filter) -> Result<Vec<usize>> {
         let must_stop = self.must_stop;
         let mut results =
             Results { filter, by_predicate: vec![Vec::new(); filter.predicates.len()] };
-        self.evaluate(group, &rows, &mut results, |operand| matches!(operand, Operand::Key(_)))?;
+        self.evaluate(group, rows, &mut results, |operand| matches!(operand, Operand::Key(_)))?;
         let by_keys = results.clone();
 
-        let decided = results.combine(group);
-        let mut undecided = rows.clone();
-        undecided.retain(|row| decided[*row].is_none());
+        let undecided = rows_where(rows, &results.combine(group), |result| result.is_none());
         self.evaluate(group, &undecided, &mut results, |operand| operand == Operand::Event)?;
 
         let decided = results.combine(group);
         let mut is_parsed = vec![false; group.len()];
-        let matches = try_retain(rows, |row| {
+        let candidates = rows_where(rows, &decided, |result| result != Some(false));
+        let matches = try_retain(candidates, |row| {
             if let Some(is_match) = decided[row] {
                 return Ok(is_match);
             }
@@ -191,9 +186,9 @@ impl<'a> Scanner<'a> {
             check_deadline(must_stop)?;
             Ok(by_keys.with_raw(group, row)?.is_none())
         };
-        undecided.retain(|row| !is_parsed[*row]);
+        let unparsed = rows_where(&undecided, &is_parsed, |is_parsed| !is_parsed);
         for field in filter.event_fields() {
-            self.observe(group, &undecided, field, &is_examined)?;
+            self.observe(group, &unparsed, field, &is_examined)?;
         }
         Ok(matches)
     }
@@ -275,8 +270,11 @@ impl<'a> Scanner<'a> {
             columns.push(self.fields.read(group, rows, field)?);
         }
 
-        let (known, unknown): (Vec<usize>, Vec<usize>) =
-            rows.iter().partition(|row| columns.iter().all(|cells| cells.get(**row).is_known()));
+        let (known, unknown) = if columns.iter().all(|cells| cells.is_complete(rows.len())) {
+            (rows.to_vec(), Vec::new())
+        } else {
+            rows.iter().partition(|row| columns.iter().all(|cells| cells.get(**row).is_known()))
+        };
         for field in fields {
             self.observe(group, &known, field, &|_| Ok(true))?;
         }
@@ -397,6 +395,13 @@ impl Results<'_> {
             _ => *self.by_predicate[index].get(row)?,
         }))
     }
+}
+
+/// Returns those of `rows` whose entry in `values` passes a test.
+fn rows_where<T: Copy + Eq>(rows: &[usize], values: &[T], test: impl Fn(T) -> bool) -> Vec<usize> {
+    let passing: Vec<&[usize]> =
+        rows_by_run(rows, values).filter(|run| test(values[run[0]])).collect();
+    passing.concat()
 }
 
 fn try_retain(

@@ -16,6 +16,7 @@ mod pages;
 pub(crate) mod partition;
 pub(crate) mod read;
 pub(crate) mod reparse;
+pub(crate) mod runs;
 mod write;
 
 use crate::frame::{Contents, Header, Record, StoredFrame, Version};

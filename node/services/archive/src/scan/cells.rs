@@ -7,10 +7,12 @@ use super::{Result, check_deadline};
 use crate::segment::FIRST_KEY;
 use crate::segment::column::Column;
 use crate::segment::read::Group;
+use crate::segment::runs::{rows_by_run, runs};
 use detection::rules::EventValue;
 use search::{IRREGULAR, KEYS, Location, Predicate, Shape, ValueKind};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
 
 /// The weight of the shapes that a thread keeps decoded. That is about a thousand of them.
 const MAX_CACHED_BYTES: usize = 8 << 20;
@@ -68,18 +70,24 @@ impl<'g> Cells<'g> {
     pub fn get(&self, row: usize) -> &Cell<'g> {
         &self.table[self.rows[row] as usize]
     }
+
+    /// Returns `true` if the field is known in all rows that were read, given their number.
+    pub fn is_complete(&self, rows_read: usize) -> bool {
+        let filled: u32 = self.rows.iter().map(|index| u32::from(*index != UNKNOWN)).sum();
+        filled as usize == rows_read && self.table[ABSENT as usize..].iter().all(Cell::is_known)
+    }
 }
 
 /// Reads fields, and remembers the shapes that it has met.
 pub(super) struct FieldReader<'a> {
     must_stop: &'a dyn Fn() -> bool,
-    shapes: HashMap<Vec<u8>, Option<Shape>>,
+    shapes: HashMap<Vec<u8>, Option<Shape>, ahash::RandomState>,
     shape_bytes: usize,
 }
 
 impl<'a> FieldReader<'a> {
     pub fn new(must_stop: &'a dyn Fn() -> bool) -> Self {
-        Self { must_stop, shapes: HashMap::new(), shape_bytes: 0 }
+        Self { must_stop, shapes: HashMap::default(), shape_bytes: 0 }
     }
 
     /// Reads a field in `rows`. The group's other rows are unknown.
@@ -112,20 +120,22 @@ impl<'a> FieldReader<'a> {
     ) -> Result<Vec<Option<bool>>> {
         let cells =
             self.fill(CellsBuilder::new(group, Purpose::Test(predicate)), rows, &predicate.field)?;
-        let mut is_used = vec![false; cells.table.len()];
-        for index in &cells.rows {
-            is_used[*index as usize] = true;
-        }
 
-        let mut results = vec![None; cells.table.len()];
-        let used = cells.table.iter().enumerate().filter(|(index, _)| is_used[*index]);
-        for (tested, (index, cell)) in used.enumerate() {
-            if tested % VALUES_PER_CHECK == 0 {
-                check_deadline(self.must_stop)?;
+        let mut by_value = vec![None; cells.table.len()];
+        let mut by_row = Vec::with_capacity(cells.rows.len());
+        let mut tested = 0;
+        for run in runs(&cells.rows) {
+            let index = run[0] as usize;
+            if by_value[index].is_none() {
+                if tested % VALUES_PER_CHECK == 0 {
+                    check_deadline(self.must_stop)?;
+                }
+                tested += 1;
+                by_value[index] = Some(cells.table[index].matches(predicate));
             }
-            results[index] = cell.matches(predicate);
+            by_row.resize(by_row.len() + run.len(), by_value[index].flatten());
         }
-        Ok(cells.rows.iter().map(|index| results[*index as usize]).collect())
+        Ok(by_row)
     }
 
     fn fill<'g>(
@@ -139,7 +149,7 @@ impl<'a> FieldReader<'a> {
             builder.add(rows, Location::Key(index), must_stop)?;
         } else if let Some(shapes) = builder.group.shapes()? {
             // The rows of one shape are adjacent.
-            for run in rows.chunk_by(|a, b| shapes.rows[*a] == shapes.rows[*b]) {
+            for run in rows_by_run(rows, &shapes.rows) {
                 check_deadline(must_stop)?;
                 if let Some(shape) = self.shape(shapes.get(run[0])) {
                     builder.add(run, shape.locate(field), must_stop)?;
@@ -229,9 +239,9 @@ impl<'g> CellsBuilder<'g> {
     ) -> Result<()> {
         match location {
             Location::Unknown => {}
-            Location::Absent => self.set(rows, |_| ABSENT),
-            Location::Null => self.set(rows, |_| NULL),
-            _ if matches!(self.purpose, Purpose::Presence) => self.set(rows, |_| UNREAD),
+            Location::Absent => self.set(rows, ABSENT),
+            Location::Null => self.set(rows, NULL),
+            _ if matches!(self.purpose, Purpose::Presence) => self.set(rows, UNREAD),
             Location::Key(index) => {
                 let kind = if KEYS[index].is_number { ValueKind::Integer } else { ValueKind::Text };
                 self.add_column(rows, Source { position: FIRST_KEY + index, kind, is_key: true })?;
@@ -246,9 +256,9 @@ impl<'g> CellsBuilder<'g> {
         Ok(())
     }
 
-    fn set(&mut self, rows: &[usize], index_of: impl Fn(usize) -> u32) {
-        for &row in rows {
-            self.cells.rows[row] = index_of(row);
+    fn set(&mut self, rows: &[usize], index: u32) {
+        for range in ranges(rows) {
+            self.cells.rows[range].fill(index);
         }
     }
 
@@ -256,7 +266,7 @@ impl<'g> CellsBuilder<'g> {
         if let Purpose::Test(predicate) = self.purpose
             && source.rules_out(self.group, predicate)
         {
-            self.set(rows, |_| UNREAD);
+            self.set(rows, UNREAD);
             return Ok(());
         }
 
@@ -266,7 +276,12 @@ impl<'g> CellsBuilder<'g> {
             self.cells.table.extend(source.cells(column));
             start
         });
-        self.set(rows, |row| start + column.rows[row]);
+        for range in ranges(rows) {
+            for (cell, value) in self.cells.rows[range.clone()].iter_mut().zip(&column.rows[range])
+            {
+                *cell = start + value;
+            }
+        }
         Ok(())
     }
 
@@ -290,6 +305,15 @@ impl<'g> CellsBuilder<'g> {
     }
 }
 
+/// Returns ascending rows as one range if they have no gaps, and otherwise as one range each.
+fn ranges(rows: &[usize]) -> impl Iterator<Item = Range<usize>> {
+    let length = match rows {
+        [first, .., last] if last - first + 1 == rows.len() => rows.len(),
+        _ => 1,
+    };
+    rows.iter().step_by(length).map(move |&start| start..start + length)
+}
+
 /// The number of rows with the same values, and the last of those rows.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Occurrences {
@@ -309,7 +333,7 @@ pub(super) fn count_values(fields: &[Cells<'_>], rows: &[usize]) -> Vec<Occurren
     let mut numbers: Vec<u32> = rows.iter().map(|row| first.rows[*row]).collect();
     let mut combinations = first.table.len();
     for cells in others {
-        let mut split = HashMap::new();
+        let mut split = HashMap::with_hasher(ahash::RandomState::new());
         for (number, row) in numbers.iter_mut().zip(rows) {
             let next = split.len() as u32;
             *number = *split.entry((*number, cells.rows[*row])).or_insert(next);

@@ -4,6 +4,7 @@
 use super::cells::Cell;
 use super::{Result, Scanner};
 use crate::segment::read::Group;
+use crate::segment::runs::rows_by_run;
 use domain::entity::hash_bytes;
 use search::KEYS;
 use std::collections::{BTreeMap, BTreeSet};
@@ -47,7 +48,7 @@ impl Scanner<'_> {
         }
 
         let mut samples = self.samples.remove(field).unwrap_or_default();
-        for run in rows.chunk_by(|a, b| shapes.rows[*a] == shapes.rows[*b]) {
+        for run in rows_by_run(rows, &shapes.rows) {
             let shape = hash_bytes(shapes.get(run[0]));
             for &row in run {
                 if samples.len() >= MAX_SAMPLED_SHAPES || samples.contains(&shape) {

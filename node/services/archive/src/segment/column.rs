@@ -3,6 +3,7 @@
 //! Parquet stores a *definition level* for each row, which is 0 for a null, and the values of the
 //! other rows. Most columns store those as indexes into a *dictionary*, which is their first page.
 
+use super::runs::runs;
 use super::write::wrong_type;
 use bytes::Bytes;
 use parquet::basic::{Encoding, Type as PhysicalType};
@@ -45,7 +46,8 @@ impl Column {
             PhysicalType::BOOLEAN => {
                 let mut levels = Vec::new();
                 let flags = pages.decode::<BoolType>(rows, Some(&mut levels))?;
-                Self::new([false, true].map(text), &levels, flags.into_iter().map(i32::from))
+                let indexes = Vec::from_iter(flags.into_iter().map(i32::from));
+                Self::new([false, true].map(text), &levels, &indexes)
             }
             _ => Err(wrong_type()),
         }
@@ -59,24 +61,27 @@ impl Column {
         let mut levels = Vec::new();
         if let Some(dictionary) = pages.take_dictionary::<T>()? {
             let indexes = pages.decode::<Int32Type>(rows, Some(&mut levels))?;
-            return Self::new(dictionary.into_iter().map(to_text), &levels, indexes.into_iter());
+            return Self::new(dictionary.into_iter().map(to_text), &levels, &indexes);
         }
 
         let values = pages.decode::<T>(rows, Some(&mut levels))?;
-        let indexes = 0..values.len() as i32;
-        Self::new(values.into_iter().map(to_text), &levels, indexes)
+        let indexes = Vec::from_iter(0..values.len() as i32);
+        Self::new(values.into_iter().map(to_text), &levels, &indexes)
     }
 
     /// Builds a column whose rows, other than the nulls, have these `indexes` into `values`.
     fn new(
         values: impl IntoIterator<Item = ByteArray>,
         levels: &[i16],
-        mut indexes: impl Iterator<Item = i32>,
+        mut indexes: &[i32],
     ) -> Result<Self> {
-        let mut rows = vec![0; levels.len()];
-        for (row, level) in rows.iter_mut().zip(levels) {
-            if *level > 0 {
-                *row = indexes.next().ok_or_else(too_short)?.cast_unsigned() + 1;
+        let mut rows = Vec::with_capacity(levels.len());
+        for run in runs(levels) {
+            if run[0] > 0 {
+                let present = indexes.split_off(..run.len()).ok_or_else(too_short)?;
+                rows.extend(present.iter().map(|index| index.cast_unsigned() + 1));
+            } else {
+                rows.resize(rows.len() + run.len(), 0);
             }
         }
         Ok(Self { values: std::iter::once(null()).chain(values).collect(), rows })
