@@ -10,6 +10,7 @@ pub(crate) mod extension;
 pub(crate) mod ranking;
 
 use crate::coverage::source_key;
+use crate::message_size::{MAX_EVENT_BYTES, MAX_SENT_GROUP_BYTES, group_weight};
 use crate::row::{StoredRow, field_text};
 use crate::time::TimeRange;
 use crate::value::column_value;
@@ -17,16 +18,12 @@ use detection::rules::EventView;
 use domain::Timestamp;
 use extension::{CollectorExtension, GoalExtension, Match};
 use serde::{Deserialize, Serialize};
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
+use std::hash::{DefaultHasher, Hash, Hasher};
 
-/// The most bytes of events in one result, and below of groups. Together they fit into one message
-/// between nodes.
-const MAX_EVENT_BYTES: usize = 2 << 20;
-const MAX_SENT_GROUP_BYTES: usize = 3 << 19;
-
-/// The size of the groups that one thread counts.
+/// The size of the groups that one thread counts: about 90,000 paths or 330,000 addresses, which
+/// take up to 50 MB of memory.
 const MAX_GROUP_BYTES: usize = 8 << 20;
 
 /// The most intervals in a timeline.
@@ -121,7 +118,7 @@ pub struct Collector {
     /// The first event that did not fit. `events` has all matches before it.
     pub cutoff: Option<Rank>,
     /// The counts by the index in `Goal::groupings`, and then by the values of its fields.
-    pub(crate) groups: BTreeMap<usize, BTreeMap<Vec<String>, u64>>,
+    groups: BTreeMap<usize, BTreeMap<GroupKey, u64>>,
     group_bytes: usize,
     /// The counts by the start of the interval, in seconds.
     pub(crate) timeline: BTreeMap<i64, u64>,
@@ -133,9 +130,30 @@ pub struct Collector {
     pub extension: CollectorExtension,
 }
 
-/// Estimates the size of a group in bytes, with an allowance for each length and for the count.
-fn group_weight(values: &[String]) -> usize {
-    values.iter().map(|value| value.len() + 3).sum::<usize>() + 10
+/// The values of a group, and the number of its matches.
+type CountedGroup = (Vec<String>, u64);
+
+/// The values of a group, ordered by their hash. Comparing the values themselves is slow, because
+/// paths and commands share long prefixes. Only the values are sent to other nodes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(from = "Vec<String>", into = "Vec<String>")]
+struct GroupKey {
+    hash: u64,
+    values: Vec<String>,
+}
+
+impl From<Vec<String>> for GroupKey {
+    fn from(values: Vec<String>) -> Self {
+        let mut hasher = DefaultHasher::new();
+        values.hash(&mut hasher);
+        Self { hash: hasher.finish(), values }
+    }
+}
+
+impl From<GroupKey> for Vec<String> {
+    fn from(key: GroupKey) -> Self {
+        key.values
+    }
 }
 
 impl Collector {
@@ -178,12 +196,16 @@ impl Collector {
     }
 
     pub fn add_group(&mut self, grouping: usize, values: Vec<String>, count: u64) {
+        self.add_keyed_group(grouping, values.into(), count);
+    }
+
+    fn add_keyed_group(&mut self, grouping: usize, key: GroupKey, count: u64) {
         let groups = self.groups.entry(grouping).or_default();
-        if let Some(known) = groups.get_mut(&values) {
+        if let Some(known) = groups.get_mut(&key) {
             *known += count;
         } else if self.group_bytes < MAX_GROUP_BYTES {
-            self.group_bytes += group_weight(&values);
-            groups.insert(values, count);
+            self.group_bytes += group_weight(&key.values);
+            groups.insert(key, count);
         } else {
             self.is_truncated = true;
         }
@@ -279,30 +301,43 @@ impl Collector {
         }
 
         for (grouping, groups) in other.groups {
-            for (values, count) in groups {
-                self.add_group(grouping, values, count);
+            for (key, count) in groups {
+                self.add_keyed_group(grouping, key, count);
             }
         }
     }
 
-    /// Removes and returns the groups of a grouping, the most relevant first.
-    pub(crate) fn take_groups(&mut self, goal: &Goal, grouping: usize) -> Vec<(Vec<String>, u64)> {
-        let mut groups = Vec::from_iter(self.groups.remove(&grouping).unwrap_or_default());
-        if goal.is_rare {
-            groups.sort_by_key(|(_, count)| *count);
-        } else {
-            groups.sort_by_key(|(_, count)| Reverse(*count));
+    /// Removes the groups of a grouping, and returns up to `limit`, the most relevant first.
+    pub(crate) fn take_groups(
+        &mut self,
+        goal: &Goal,
+        grouping: usize,
+        limit: Option<usize>,
+    ) -> Vec<CountedGroup> {
+        let by_relevance = |(values, count): &CountedGroup,
+                            (others, other_count): &CountedGroup| {
+            let by_count =
+                if goal.is_rare { count.cmp(other_count) } else { other_count.cmp(count) };
+            by_count.then_with(|| values.cmp(others))
+        };
+
+        let counts = self.groups.remove(&grouping).unwrap_or_default();
+        let mut groups = Vec::from_iter(counts.into_iter().map(|(key, count)| (key.values, count)));
+        if let Some(limit) = limit.filter(|limit| *limit < groups.len()) {
+            groups.select_nth_unstable_by(limit, by_relevance);
+            groups.truncate(limit);
         }
+        groups.sort_unstable_by(by_relevance);
         groups
     }
 
-    /// Drops the least relevant groups until the result fits into a message.
+    /// Drops the least relevant groups until the result fits into one message, for an older node.
     pub fn shrink(&mut self, goal: &Goal) {
         self.group_bytes = 0;
         for grouping in 0..goal.groupings.len() {
             // Each grouping gets an equal share of the bytes.
             let end = self.group_bytes + MAX_SENT_GROUP_BYTES / goal.groupings.len();
-            for (values, count) in self.take_groups(goal, grouping) {
+            for (values, count) in self.take_groups(goal, grouping, None) {
                 if self.group_bytes + group_weight(&values) > end {
                     self.is_truncated = true;
                     break;

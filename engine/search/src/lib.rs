@@ -16,6 +16,7 @@ mod exceptions;
 pub mod findings;
 mod hints;
 mod json_only;
+mod message_size;
 mod plan;
 mod query;
 mod replay;

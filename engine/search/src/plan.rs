@@ -132,7 +132,6 @@ impl Search {
         missing: Vec<Gap>,
         enrich: Enrich<'_>,
     ) -> SearchResponse {
-        found.shrink(&self.goal);
         let approximate = found.is_truncated || found.extension.groups.is_truncated;
         let mut response = match &self.query.pipeline.stage {
             Some(stage) => self.aggregate(stage, &mut found),
@@ -173,7 +172,8 @@ impl Search {
 
         // A list has groupings only if a summary was requested: one for each of `SUMMARY_FIELDS`.
         for grouping in 0..self.goal.groupings.len() {
-            let mut summary = self.counts(found, grouping);
+            // One of the groups may be that of the events without the field.
+            let mut summary = self.counts(found, grouping, Some(SUMMARY_VALUES + 1));
             summary.rows.retain(|(values, _)| values.iter().any(|value| !value.is_empty()));
             summary.rows.truncate(SUMMARY_VALUES);
             if !summary.rows.is_empty() {
@@ -204,11 +204,7 @@ impl Search {
                 return self.run_steps(take(&mut found.extension.groups).into_rows(stats));
             }
             Stage::Count => Table { fields: Vec::new(), rows: vec![(Vec::new(), found.matched)] },
-            Stage::Groups { limit, .. } => {
-                let mut table = self.counts(found, 0);
-                table.rows.truncate(limit.unwrap_or(usize::MAX));
-                table
-            }
+            Stage::Groups { limit, .. } => self.counts(found, 0, *limit),
             Stage::Timeline(_) => {
                 let time = |secs: i64| format_time(Timestamp::from_micros(secs * 1_000_000));
                 let rows = found.timeline.iter().map(|(start, count)| (vec![time(*start)], *count));
@@ -234,14 +230,14 @@ impl Search {
         SearchResponse { columns: self.column_names(), rows, ..Default::default() }
     }
 
-    fn counts(&self, found: &mut Collector, grouping: usize) -> Table {
+    fn counts(&self, found: &mut Collector, grouping: usize, limit: Option<usize>) -> Table {
         // The column gets the name that queries use for this field.
         let name = |field: &String| match field.as_str() {
             "http.hostname" => "http_host".to_owned(),
             _ => field.clone(),
         };
         let fields = self.goal.groupings[grouping].iter().map(name).collect();
-        Table { fields, rows: found.take_groups(&self.goal, grouping) }
+        Table { fields, rows: found.take_groups(&self.goal, grouping, limit) }
     }
 
     fn column_names(&self) -> Vec<String> {
@@ -267,4 +263,45 @@ fn parse_cursor(text: &str) -> Result<(Rank, Timestamp), QueryError> {
         Some((rank, Timestamp::from_micros(now.parse().ok()?)))
     };
     parse().ok_or_else(|| QueryError("`after` must be the `next` of the previous page".into()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Answers a query from distinct values of 100 bytes, of which the last occurs twice.
+    fn count(query: &str, values: usize) -> SearchResponse {
+        let request = SearchRequest { query: query.into(), ..Default::default() };
+        let search = Search::new(&request, Timestamp::default()).unwrap();
+        let mut found = Collector::default();
+        for number in (1..=values).chain([values]) {
+            found.add_group(0, vec![format!("{number:100}")], 1);
+        }
+        search.respond(found, Vec::new(), &|_| ())
+    }
+
+    #[test]
+    fn top_of_more_values_than_fit_a_message_is_exact() {
+        let response = count("* | top 3 f", 30_000);
+        assert!(!response.approximate);
+
+        let rows = response.table.unwrap().rows;
+        let rows = Vec::from_iter(rows.iter().map(|(values, count)| (values[0].trim(), *count)));
+        assert_eq!(rows, [("30000", 2), ("1", 1), ("2", 1)]);
+    }
+
+    #[test]
+    fn counts_beyond_the_memory_limit_are_marked() {
+        assert!(count("* | top f", 80_000).approximate);
+    }
+
+    #[test]
+    fn counts_for_an_older_client_are_cut_and_marked() {
+        let mut response = count("* | count by f", 15_000);
+        assert!(!response.approximate);
+
+        response.shrink();
+        assert!(response.approximate);
+        assert!((13_000..14_000).contains(&response.table.unwrap().rows.len()));
+    }
 }

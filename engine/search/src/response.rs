@@ -1,6 +1,7 @@
 //! A search as users request it, and its answer.
 
 use crate::event::FoundEvent;
+use crate::message_size::{MAX_SENT_GROUP_BYTES, group_weight};
 use crate::time::{TimeRange, format_time};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -101,6 +102,18 @@ pub struct SearchResponse {
 }
 
 impl SearchResponse {
+    /// Drops the last counts until the response fits into one message, for an older client.
+    pub fn shrink(&mut self) {
+        let mut bytes = 0;
+        for table in self.table.iter_mut().chain(&mut self.summaries) {
+            table.rows.retain(|(values, _)| {
+                bytes += group_weight(values);
+                bytes <= MAX_SENT_GROUP_BYTES
+            });
+        }
+        self.approximate |= bytes > MAX_SENT_GROUP_BYTES;
+    }
+
     /// Adds the next page. Only the first one has the complete counts and the hints.
     pub fn append(&mut self, mut page: Self) {
         page.events.splice(0..0, self.events.drain(..));

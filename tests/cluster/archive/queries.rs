@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use std::path::Path;
 use tokio::time::Instant;
 
-const PIPELINES: [&str; 7] = [
+const PIPELINES: [&str; 8] = [
     "CommandLine:*exe* OR EventID:4624 | stats count, dc(User), dc(ProcessGuid) by Image",
     "* | stats count, dc(dst_ip), max(dst_port), earliest(src_port), latest(time) by src_ip",
     "dst_port!=53 | stats sum(orig_bytes) as sent, avg(duration) by src_ip | where sent > 0",
@@ -19,6 +19,7 @@ const PIPELINES: [&str; 7] = [
     "origbytes>5 | stats count",
     // This result is larger than one message.
     "* | stats count, min(raw_record) by raw_record",
+    "product:windows OR log:conn | rare 3 raw_record | table raw_record",
 ];
 
 /// Returns the parts of a result that do not depend on where the records are.

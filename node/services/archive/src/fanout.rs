@@ -379,7 +379,6 @@ impl Archive {
             merged.merge(&goal, found);
             all_gaps.extend(gaps);
         }
-        merged.shrink(&goal);
         Ok((merged, all_gaps))
     }
 

@@ -153,7 +153,9 @@ impl Archive {
         Box::pin(async move {
             Ok(match job {
                 Job::Search(request) => {
-                    ArchiveResponse::Search(self.search(&request).await?.into())
+                    let mut response = self.search(&request).await?;
+                    response.shrink();
+                    ArchiveResponse::Search(response.into())
                 }
                 Job::ExtendedSearch { request, all_fields } => {
                     let response = self.search(&SearchRequest { all_fields, ..request }).await?;
@@ -167,7 +169,9 @@ impl Archive {
                     ArchiveResponse::Accepted
                 }
                 Job::Scan(scan) => {
-                    let (found, gaps) = self.scan(*scan).await?;
+                    let goal = scan.goal.clone();
+                    let (mut found, gaps) = self.scan(*scan).await?;
+                    found.shrink(&goal);
                     ArchiveResponse::Scanned(found.into(), gaps)
                 }
                 Job::ExtendedScan(mut scan, extension) => {
