@@ -163,7 +163,7 @@ pub(crate) fn all_fields(event: &Event) -> Fields {
             Some(value) => vec![value],
         };
         let texts = values.iter().filter_map(|value| Some(value.as_str()?.into_owned()));
-        // Rules call this field `host`, which in a query means either endpoint.
+        // Rules call this field `host`, which in a query is a shorthand for others.
         let name = if field == TypedField::HttpHost { "http_host" } else { name };
         fields.insert(name.to_owned(), texts.collect());
     }

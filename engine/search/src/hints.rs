@@ -8,7 +8,7 @@ mod names;
 use crate::query::is_plain_field;
 use crate::row::KEYS;
 use crate::value::SUMMARY;
-use detection::rules::{EventView, Field};
+use detection::rules::{EventView, Field, LOG_HOST};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,6 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const MAX_STRUCTURES: usize = 4_096;
 
 const MAX_HINTS: usize = 5;
+
+const USE_ENDPOINTS: &str = "For addresses, use `src_ip` or `dst_ip`.";
 
 /// The Jaro-Winkler similarity from which a name is suggested.
 const MIN_SIMILARITY: f64 = 0.8;
@@ -113,9 +115,15 @@ impl FieldCensus {
     pub(crate) fn hints(&self, ignored: &[String]) -> Vec<String> {
         let hint = |field: &String| {
             let absence = format!("No examined record has the field `{field}`.");
-            match self.suggestions.get(field).and_then(|best| best.name.as_ref()) {
-                Some(name) => format!("{absence} Did you mean `{name}`?"),
-                None => absence,
+            let suggestion = self.suggestions.get(field).and_then(|best| best.name.as_ref());
+            match (field.as_str(), suggestion) {
+                (LOG_HOST, _) => {
+                    format!("No examined record names the machine that logged it. {USE_ENDPOINTS}")
+                }
+                ("ip", _) => format!("{absence} {USE_ENDPOINTS}"),
+                ("hostname", _) => format!("{absence} Did you mean `host`?"),
+                (_, Some(name)) => format!("{absence} Did you mean `{name}`?"),
+                (_, None) => absence,
             }
         };
         let is_reported = |field: &&String| !self.has_seen(field) && !ignored.contains(field);

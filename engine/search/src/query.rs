@@ -12,6 +12,7 @@ pub use fields::is_plain_field;
 use crate::error::QueryError;
 use crate::stats::Stats;
 use crate::value::Direction;
+use detection::rules::LOG_HOST;
 use serde_json::Value;
 use std::fmt::Write as _;
 use steps::Step;
@@ -24,8 +25,8 @@ pub struct Query {
     pub(crate) pipeline: Pipeline,
     /// The names in terms such as `id=7`, which may be text rather than a comparison.
     pub(crate) optional_fields: Vec<String>,
-    /// Whether the filter has a term with an operator, such as `EventID=4688`.
-    has_comparisons: bool,
+    /// Whether the filter has a term with an operator, such as `EventID=4688`, or on `log_host`.
+    has_extended_terms: bool,
     /// Warnings about the syntax of other query languages that was read as text.
     pub(crate) hints: Vec<String>,
     /// The text before the first bar.
@@ -118,9 +119,12 @@ impl Query {
         let has_new_commands = match stage {
             None => !order.is_empty() || head.is_some() || !columns.is_empty(),
             Some(Stage::Stats(_)) => true,
+            Some(Stage::Groups { fields, .. }) if fields.iter().any(|field| field == LOG_HOST) => {
+                true
+            }
             Some(_) => !steps.is_empty(),
         };
-        self.has_comparisons || has_new_commands
+        self.has_extended_terms || has_new_commands
     }
 
     pub const fn matches_all(&self) -> bool {
@@ -281,12 +285,19 @@ mod tests {
             ("a | head 5 | sort f", "before `head`"),
             ("a | head 10001", "at most 10000"),
             ("a | where f > 1", "in the filter"),
-            ("a | top host", "one of src_ip, dst_ip"),
+            ("a | top port", "one of src_port, dst_port"),
             (&"(".repeat(100), "nested"),
         ] {
             let error = Query::parse(query).unwrap_err().0;
             assert!(error.contains(reason), "{query}: {error}");
         }
+    }
+
+    #[test]
+    fn older_nodes_get_no_query_that_needs_log_host() {
+        let is_extended = |query| Query::parse(query).unwrap().is_extended();
+        assert!(is_extended("* | count by host") && is_extended("log_host:web1"));
+        assert!(!is_extended("host:web1 | count by user"));
     }
 
     proptest! {

@@ -15,7 +15,7 @@ pub use encode::{FieldEncoder, FieldValues};
 
 use crate::row::KEYS;
 use crate::value::SUMMARY;
-use detection::rules::{EventValue, EventView, Field, TypedField, WindowValues};
+use detection::rules::{EventValue, EventView, Field, TypedField, WindowValues, log_host_fields};
 use domain::context::NamedValue;
 use domain::event::{Origin, Value, path_after};
 use domain::{Body, Event, Timestamp};
@@ -246,6 +246,13 @@ impl Shape {
                 Some(_) => Lookup::Unknown,
                 None => typed_slot(field).unwrap_or(Lookup::Absent),
             },
+            Field::LogHost => {
+                let others = log_host_fields(&self.probe.origin.product);
+                std::iter::once(self.look_up_logged(name))
+                    .chain(others.iter().map(|other| self.look_up(other)))
+                    .find(|found| *found != Lookup::Absent)
+                    .unwrap_or(Lookup::Absent)
+            }
             Field::Window(_) | Field::RawRecord | Field::AllStrings => Lookup::Unknown,
         }
     }

@@ -10,12 +10,13 @@ use serde_json::{Value, json};
 use std::path::Path;
 use tokio::time::Instant;
 
-const PIPELINES: [&str; 8] = [
+const PIPELINES: [&str; 9] = [
     "CommandLine:*exe* OR EventID:4624 | stats count, dc(User), dc(ProcessGuid) by Image",
     "* | stats count, dc(dst_ip), max(dst_port), earliest(src_port), latest(time) by src_ip",
     "dst_port!=53 | stats sum(orig_bytes) as sent, avg(duration) by src_ip | where sent > 0",
     "log=~\"^(conn|http)$\" | sort -orig_bytes, uid | head 20 | table time, uid, summary",
     "* | sort time | head 300 | table time",
+    "log_host:* | stats count, dc(log) by host",
     "origbytes>5 | stats count",
     // This result is larger than one message.
     "* | stats count, min(raw_record) by raw_record",

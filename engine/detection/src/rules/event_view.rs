@@ -8,7 +8,7 @@
 //! *Typed* fields are those of the event model, and *untyped* ones the rest of the record, in
 //! `extra`. A *keyword* is a Sigma string without a field, which may match anywhere.
 
-use super::field::{Field, TypedField};
+use super::field::{Field, LOG_HOST, TypedField, log_host_fields};
 use super::patterns::PatternCache;
 use super::taxonomy::{field_aliases, is_native};
 use super::typed_value::typed_value;
@@ -168,7 +168,16 @@ impl<'a> EventView<'a> {
             Field::Untyped => self.untyped_value(path),
             Field::RawRecord => Some(EventValue::Str(Cow::Borrowed(self.raw_text()))),
             Field::AllStrings => Some(EventValue::Str(Cow::Borrowed(self.all_strings()))),
+            Field::LogHost => self.log_host(),
         }
+    }
+
+    // Few rules read this field, so it stays out of the code of `value`, which they all run.
+    #[cold]
+    fn log_host(&self) -> Option<EventValue<'_>> {
+        let mut names = log_host_fields(&self.event.origin.product).iter();
+        self.untyped_value(LOG_HOST)
+            .or_else(|| names.find_map(|name| self.value(Field::parse(name), name)))
     }
 
     /// Returns the raw record and every string in the event, one per line.

@@ -183,6 +183,21 @@ const RAW_FIRST: &[&str] = &[
 /// The name of [`Field::RawRecord`].
 pub const RAW_RECORD: &str = "raw_record";
 
+/// The name of [`Field::LogHost`].
+pub const LOG_HOST: &str = "log_host";
+
+/// Returns the fields in which a product names the machine that logged an event, best first.
+pub fn log_host_fields(product: &str) -> &'static [&'static str] {
+    match product {
+        "windows" => &["Computer", "ComputerName", "Hostname", "host.name"],
+        // Syslog, the journal and auditd make that machine the destination. osquery has fields of
+        // its own, and its destination may be a remote host.
+        "linux" => &["syslog.host", "decorations.hostname", "hostIdentifier", "dst_ip"],
+        "json" | "csv" => &["host.name", "hostname", "host"],
+        _ => &["syslog.host", "host.name"],
+    }
+}
+
 /// The meaning of a field name in a rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Field {
@@ -198,6 +213,9 @@ pub enum Field {
     RawRecord,
     /// All strings in the event, one per line. The prefilter searches this for keywords.
     AllStrings,
+    /// The machine that logged the event: an untyped field of this name, or else the first of the
+    /// [`log_host_fields`] that the event has.
+    LogHost,
 }
 
 impl Field {
@@ -208,6 +226,7 @@ impl Field {
         }
         match TypedField::parse(path) {
             None if path == RAW_RECORD => Self::RawRecord,
+            None if path == LOG_HOST => Self::LogHost,
             Some(typed) if RAW_FIRST.contains(&path) => Self::RawFirst(typed),
             Some(typed) => Self::Typed(typed),
             None => Self::Untyped,

@@ -37,7 +37,7 @@ pub use chains::{Chains, Step};
 pub use correlator::{CorrelationInput, Correlator, CorrelatorCounts, FieldValue};
 pub use diagnosis::{Diagnosis, ItemResult, RuleDiagnoser, SelectionResult, field_names};
 pub use event_view::EventView;
-pub use field::{Field, RAW_RECORD, TypedField};
+pub use field::{Field, LOG_HOST, RAW_RECORD, TypedField, log_host_fields};
 pub use load::LoadProblem;
 pub use logsource::OWN_PRODUCT;
 pub(crate) use patterns::PatternCache;

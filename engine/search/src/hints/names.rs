@@ -64,7 +64,7 @@ fn typed_names(view: &EventView<'_>) -> impl Iterator<Item = &'static str> {
         .filter(|(field, _)| {
             typed_value(view, *field).is_some() && !REDUNDANT_FIELDS.contains(field)
         })
-        // Rules call this field `host`, which in a query means either endpoint.
+        // Rules call this field `host`, which in a query is a shorthand for others.
         .map(|&(field, name)| if field == TypedField::HttpHost { "http_host" } else { name })
 }
 

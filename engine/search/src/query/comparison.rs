@@ -43,7 +43,7 @@ impl Parser<'_> {
         // comparison, so its errors are reported. Any other invalid one is read again as text.
         let is_url = start[..start.len() - self.rest.len()].contains("://");
         if operator == "=~" || (is_built_in(name) && !is_url && !is_spaced) {
-            self.has_comparisons = true;
+            self.has_extended_terms = true;
             return comparison.map(Some);
         }
         let Ok(comparison) = comparison else {
@@ -53,7 +53,7 @@ impl Parser<'_> {
         };
 
         // `id=7` may also be a part of a URL or a message, in a record without such a field.
-        self.has_comparisons = true;
+        self.has_extended_terms = true;
         self.optional_fields.push(name.to_owned());
         let contains_text = self.text(start[..start.len() - self.rest.len()].to_owned())?;
         let lacks_field = Condition::Not(Box::new(self.exists(name)?));

@@ -1,13 +1,19 @@
 //! The names of fields in a query.
 
 use super::parser::{Result, invalid};
-use detection::rules::Field;
+use detection::rules::{Field, LOG_HOST};
+
+pub(super) const HOST: &str = "host";
+
+/// The fields in which [`HOST`] looks for an address or a network. They select its traffic, and not
+/// everything that a firewall at that address has logged.
+pub(super) const ENDPOINTS: [&str; 2] = ["src_ip", "dst_ip"];
 
 /// Names that a query expands to fields of rules. A term matches if any of the fields does. In a
-/// query, `host` means either endpoint, so the host of an HTTP request, which rules call `host`, is
-/// `http_host`.
+/// query, `host` means either endpoint or the machine that logged the event, so the host of an HTTP
+/// request, which rules call `host`, is `http_host`.
 const SHORTHANDS: [(&str, &[&str]); 5] = [
-    ("host", &["src_ip", "dst_ip"]),
+    (HOST, &["src_ip", "dst_ip", LOG_HOST]),
     ("port", &["src_port", "dst_port"]),
     ("domain", &["query", "server_name", "http.hostname"]),
     ("account", &["user"]),
@@ -51,9 +57,11 @@ pub(super) fn check_field(name: &str) -> Result<()> {
 }
 
 /// Returns the field that `name` means in a command such as `sort` or `table`. A column shows one
-/// field, so a shorthand for several is an error.
+/// field, so `host` is the machine that logged the event, and any other shorthand for several
+/// fields is an error.
 pub(super) fn resolve(name: &str) -> Result<String> {
     match expand_shorthand(name) {
+        _ if name == HOST => Ok(LOG_HOST.to_owned()),
         None => check_field(name).map(|()| name.to_owned()),
         Some([field]) => Ok((*field).to_owned()),
         Some(all) => {

@@ -7,7 +7,7 @@
 use super::{Condition, Query, Term};
 use crate::error::QueryError;
 use crate::row::KEYS;
-use detection::rules::{EventValue, EventView, RAW_RECORD, Selection, longest_literal};
+use detection::rules::{EventValue, EventView, LOG_HOST, RAW_RECORD, Selection, longest_literal};
 use regex::bytes::{Regex, RegexBuilder};
 use serde_json::Value;
 use std::ops::RangeInclusive;
@@ -139,14 +139,15 @@ impl Filter {
         Ok(Self { predicates, condition })
     }
 
-    /// Returns the fields that are neither keys nor the raw record.
+    /// Returns the fields that are neither keys nor the raw record, for hints about absent ones.
+    /// It omits `log_host`, which `host:NAME` also tests in logs that have only endpoints.
     pub fn event_fields(&self) -> impl Iterator<Item = &String> {
         let on_events =
             self.predicates.iter().filter(|predicate| predicate.operand == Operand::Event);
-        on_events.map(|predicate| &predicate.field)
+        on_events.map(|predicate| &predicate.field).filter(|field| *field != LOG_HOST)
     }
 
-    /// Returns whether the result for this event depends on [`Self::event_fields`].
+    /// Returns whether the result for this event depends on more than keys and the raw record.
     pub fn needs_event_fields(&self, view: &EventView<'_>) -> bool {
         let known = |index: usize| {
             let predicate = &self.predicates[index];

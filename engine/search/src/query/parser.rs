@@ -8,9 +8,9 @@
 //! `unary`, and calls `primary` for each operand. A `Scope` holds the nesting depth and, after
 //! `field:`, the field to which bare values apply. Conditions refer to terms by their index.
 
-use super::fields::{check_field, expand_shorthand, is_built_in, is_field_name};
+use super::fields::{ENDPOINTS, HOST, check_field, expand_shorthand, is_built_in, is_field_name};
 use super::{Column, Condition, Query, QueryError, Term};
-use detection::rules::RAW_RECORD;
+use detection::rules::{LOG_HOST, RAW_RECORD};
 use domain::boolean::{Connective, Grammar, Scope};
 use serde_json::Value;
 use std::net::IpAddr;
@@ -47,8 +47,8 @@ pub(super) fn parse(text: &str) -> Result<Query> {
         return invalid("a closing parenthesis has no opening one");
     }
 
-    let Parser { terms, optional_fields, has_comparisons, hints, .. } = parser;
-    Ok(Query { terms, condition, pipeline, optional_fields, has_comparisons, hints, filter })
+    let Parser { terms, optional_fields, has_extended_terms, hints, .. } = parser;
+    Ok(Query { terms, condition, pipeline, optional_fields, has_extended_terms, hints, filter })
 }
 
 pub(super) fn is_operator(word: &str) -> bool {
@@ -61,8 +61,8 @@ pub(super) struct Parser<'a> {
     pub terms: Vec<Term>,
     /// The names in terms such as `id=7`, which match as text if an event lacks the field.
     pub optional_fields: Vec<String>,
-    /// Whether any term has an operator such as `=`.
-    pub has_comparisons: bool,
+    /// Whether any term has an operator such as `=`, or names `log_host`.
+    pub has_extended_terms: bool,
     pub hints: Vec<String>,
     pub regex_count: usize,
     /// Inside `where`: the columns that take the place of fields, and the one that each term tests.
@@ -239,11 +239,13 @@ impl<'a> Parser<'a> {
             return self.term("user", "", names.map(Value::from).into());
         }
 
+        let is_cidr = !is_quoted && is_network(&pattern)?;
+        let address = pattern.parse::<IpAddr>().ok();
         let test = if pattern == "*" {
             ("|exists", true.into())
-        } else if !is_quoted && is_network(&pattern)? {
+        } else if is_cidr {
             ("|cidr", pattern.into())
-        } else if let Ok(address) = pattern.parse::<IpAddr>() {
+        } else if let Some(address) = address {
             // Events have addresses in their canonical spelling.
             ("", address.to_string().into())
         } else {
@@ -251,6 +253,10 @@ impl<'a> Parser<'a> {
             let integer = pattern.parse::<i32>().ok().filter(|n| n.to_string() == pattern);
             ("", integer.map_or_else(|| pattern.into(), Value::from))
         };
+
+        if field == HOST && (is_cidr || address.is_some()) {
+            return self.any_field(&ENDPOINTS, &[test]);
+        }
         self.fields(field, &[test])
     }
 
@@ -280,8 +286,11 @@ impl<'a> Parser<'a> {
 
     /// Requires all `tests` of any field that `name` stands for.
     pub fn fields(&mut self, name: &str, tests: &[(&'static str, Value)]) -> Result<Condition> {
-        let own = [name];
-        let fields = expand_shorthand(name).unwrap_or(&own);
+        self.has_extended_terms |= name == LOG_HOST;
+        self.any_field(expand_shorthand(name).unwrap_or(&[name]), tests)
+    }
+
+    fn any_field(&mut self, fields: &[&str], tests: &[(&'static str, Value)]) -> Result<Condition> {
         let mut any = Vec::new();
         for field in fields {
             let mut all = Vec::new();

@@ -216,8 +216,8 @@ fn assert_agreement(name: &str, log: &[u8], cases: usize) {
 
     let mut queries =
         Queries { rng: Rng::new(log.len() as u64), events: &events, lister: plan("*").unwrap() };
-    for _ in 0..cases {
-        let query = queries.query();
+    let random = (0..cases).map(|_| queries.query());
+    for query in random.chain(["* | count by host".to_owned()]) {
         let Some(search) = plan(&query) else { continue };
         let expected = essence(search_events(&search, &events));
         for segment in &segments {
@@ -279,6 +279,54 @@ fn frequent_fields_become_typed_columns() {
     assert_eq!(type_of("file_hash"), Some(Type::BYTE_ARRAY));
     assert_eq!(type_of("remark"), None);
     assert_eq!(Sealed::new(Version::V1, processes().as_bytes()).columns(), columns[..RAW + 3]);
+}
+
+const FIREWALL_MESSAGE: &str =
+    "kernel: [UFW BLOCK] IN=eth0 OUT= SRC=1.2.3.4 DST=10.0.0.1 LEN=40 PROTO=TCP SPT=1 DPT=22";
+
+#[test]
+fn host_is_the_machine_that_logged_the_event() {
+    let journal = json!({
+        "__REALTIME_TIMESTAMP": "1767600000000000", "_HOSTNAME": "web1",
+        "SYSLOG_IDENTIFIER": "cron", "MESSAGE": "started",
+    });
+    let connection = json!({
+        "EventTime": "2026-01-05T08:00:00Z", "Hostname": "web1", "EventID": 3,
+        "Channel": "Microsoft-Windows-Sysmon/Operational", "SourceIp": "10.0.0.1",
+        "DestinationIp": "10.0.0.2", "DestinationPort": 445,
+    });
+    let logs = [
+        "Jan  5 08:00:00 web1 sshd[1]: Failed password for ann from 10.0.0.9 port 2 ssh2\n".into(),
+        format!("Jan  5 08:00:00 web1 {FIREWALL_MESSAGE}\n"),
+        format!("{journal}\n"),
+        format!("{connection}\n"),
+    ];
+
+    for log in logs {
+        for version in [Version::V1, Version::V2] {
+            let segment = Sealed::new(version, log.as_bytes());
+            let counts = segment.search("host:WEB1 | count by host").unwrap().table.unwrap();
+            assert_eq!(json!(counts.rows), json!([[["web1"], 1]]), "{log}");
+            assert_eq!(segment.search("* | table host").unwrap().rows, [["web1"]], "{log}");
+        }
+    }
+}
+
+#[test]
+fn host_filter_with_an_address_tests_only_endpoints() {
+    let log = format!("Jan  5 08:00:00 192.0.2.1 {FIREWALL_MESSAGE}\n");
+    let segment = Sealed::new(Version::V2, log.as_bytes());
+
+    assert_eq!(segment.count("host:192.0.2.1 OR host:192.0.2.0/24"), Some(0));
+    assert_eq!(segment.count("host:1.2.3.4 log_host:192.0.2.1"), Some(1));
+}
+
+#[test]
+fn log_without_a_host_gets_a_hint_only_for_a_column() {
+    let segment = Sealed::new(Version::V2, processes().as_bytes());
+
+    assert!(segment.search("host:web1").unwrap().hints.is_empty());
+    assert!(segment.search("* | top host").unwrap().hints[0].contains("`src_ip` or `dst_ip`"));
 }
 
 #[test]
