@@ -18,9 +18,9 @@ const PIPELINES: [&str; 9] = [
     "* | sort time | head 300 | table time",
     "log_host:* | stats count, dc(log) by host",
     "origbytes>5 | stats count",
-    // This result is larger than one message.
+    // These groups are larger than one message.
     "* | stats count, min(raw_record) by raw_record",
-    "product:windows OR log:conn | rare 3 raw_record | table raw_record",
+    "* | rare 3 raw_record | table raw_record",
 ];
 
 /// Returns the parts of a result that do not depend on where the records are.
@@ -51,6 +51,7 @@ fn assert_equal_results(dir: &Path, seed: u64) {
         let expected = search(dir, query, &[&LOGS[..], &["--year", "2026"]].concat());
         let found = complete_search(dir, query, &[]);
         assert_ne!(items(&expected["rows"]).count(), 0, "{query}");
+        assert_eq!(found["approximate"], false, "{query}");
         for key in ["matched", "columns", "rows", "hints", "approximate"] {
             assert!(found[key] == expected[key], "{key} of {query}");
         }
