@@ -20,7 +20,8 @@ use std::time::Duration;
 
 const AFTER_HELP: &str = "\
 A filter has terms such as user:ann, EventID=4688, Image:*\\cmd.exe, src_ip:10.0.0.0/8, duration>60,
-uri=~\"regex\" and \"any text\", joined by AND, OR and NOT. `host` is the source or the destination.
+uri=~\"regex\" and \"any text\", joined by AND, OR and NOT.
+`host` is the machine that logged the event, and in a filter also its source or destination.
 Commands follow, each after a bar: table, sort, head, stats, where, count, top, rare and timeline.
 
 Examples:

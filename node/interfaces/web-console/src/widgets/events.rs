@@ -17,7 +17,6 @@ use domain::entity::Entity;
 use formatting::{number, plural, truncate, visible, visible_record};
 use maud::{Markup, html};
 use search::{BacktestReport, Gap, HitCount, SearchRequest, SearchResponse, Table, quote};
-use std::net::IpAddr;
 
 /// The time before and after a finding that "events around this" shows, in seconds.
 const MARGIN_SECS: f64 = 900.0;
@@ -53,14 +52,7 @@ pub fn host_query(name: &str) -> String {
         format!("({} OR \"{name}.*\")", quote(name))
     };
 
-    match name.parse::<IpAddr>() {
-        Ok(_) => format!("host:{names}"),
-        // A connection in a Windows log has addresses at both ends, so `host:` misses the name.
-        // That is in the field `Computer`, which NXLog renames to `Hostname`.
-        Err(_) => {
-            format!("host:{names} OR (product:windows (Computer={names} OR Hostname={names}))")
-        }
-    }
+    format!("host:{names}")
 }
 
 /// Returns the query for an account's events in any domain: `CORP\ann` and `ann@corp` become `ann`.
