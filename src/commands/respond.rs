@@ -6,16 +6,19 @@
 //! A run that needs a person, such as for an approval, waits on a question. A decision is a
 //! recorded answer. An effect is a change that a run has made elsewhere, such as a blocked address.
 
+mod progress;
+mod run_text;
+
 use crate::options::TimeUnit;
-use crate::prompt::{ClusterArgs, emit};
+use crate::prompt::{ClusterArgs, Output, emit, print, print_json};
 use admin::CommitOutcome;
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use formatting::visible;
 use response_service::message::{
-    AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, QueuedResponse, RunDetail, RunState,
-    RunSummary, StartRunRequest, UndoStatus,
+    AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, QueuedResponse, StartRunRequest,
 };
+use run_text::{format_outcome, format_run, format_run_details};
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -36,6 +39,13 @@ Examples:
   watchfire respond approve RUN          approve a waiting step (other answers: reject, done, again)
   watchfire respond undo RUN             stop a run and undo its actions
   watchfire respond stop-all             stop all responses until `resume`";
+
+const RUN_HELP: &str = "\
+Waits up to five seconds for the result, except with `--output json`. The exit code is 0 once the
+run has started, even if it then fails.";
+
+const STOPPED_NOTICE: &str =
+    "all responses are stopped; resume them with `watchfire respond resume`";
 
 const EXAMPLE: &str = include_str!("../../deploy/playbooks/response.toml");
 
@@ -63,6 +73,7 @@ pub enum RespondCommand {
     /// Print a playbook's planned actions without running them
     Plan(RunArgs),
     /// Run a playbook
+    #[command(after_help = RUN_HELP)]
     Run(RunArgs),
     /// List runs, newest first
     List(ClusterArgs),
@@ -261,10 +272,27 @@ async fn plan(args: &RunArgs) -> Result<()> {
 }
 
 async fn start(args: &RunArgs) -> Result<()> {
-    let id = args.common.open()?.start_run(start_request(args), "").await?;
-    emit(args.common.output, &json!({ "run": id }), || {
-        format!("run {id} started; see: watchfire respond show {id}")
-    })
+    let cluster = args.common.open()?;
+    let id = cluster.start_run(start_request(args), "").await?;
+    if args.common.output == Output::Json {
+        return print_json(&json!({ "run": id }));
+    }
+
+    // The ID comes first, so that a user who interrupts the wait can still undo the run.
+    print(&format!("run {id} started\n"))?;
+    if cluster.are_responses_stopped().await.is_ok_and(|is_stopped| is_stopped) {
+        return print(&format!("its actions are on hold, because {STOPPED_NOTICE}\n"));
+    }
+
+    let outcome = match progress::wait_until_idle(&cluster, &id).await {
+        Ok(run) => format_outcome(&run),
+        // The command still succeeds, or a script might start the playbook a second time.
+        Err(error) => format!(
+            "cannot read the run's result: {}\ndetails: watchfire respond show {id}",
+            visible(&error.to_string())
+        ),
+    };
+    print(&(outcome + "\n"))
 }
 
 async fn list(common: &ClusterArgs) -> Result<()> {
@@ -274,100 +302,13 @@ async fn list(common: &ClusterArgs) -> Result<()> {
     emit(common.output, &json!({ "runs": all, "stopped": stopped }), || {
         let mut text = String::new();
         if stopped {
-            text += "all responses are stopped; resume them with `watchfire respond resume`\n";
+            _ = writeln!(text, "{STOPPED_NOTICE}");
         }
         if all.is_empty() {
             text += "no playbook runs yet; see `watchfire respond --help`";
         }
         text + &all.iter().map(format_run).collect::<Vec<_>>().join("\n")
     })
-}
-
-fn format_run(run: &RunSummary) -> String {
-    let about = if run.entity.is_empty() { "" } else { " for " };
-    let RunSummary { id, started, .. } = run;
-    let is_undone = run.undo.as_ref().is_some_and(|undo| undo.status == UndoStatus::Undone);
-    let status = if is_undone { "undone" } else { run.status.name() };
-    let playbook = visible(&run.playbook);
-    let entity = visible(&run.entity);
-    let mut text = format!("{id}  {started}  {status:9} {playbook}{about}{entity}");
-    if let Some(region) = &run.detached_region {
-        _ = write!(text, " in detached region {}", visible(region));
-    }
-
-    // The line ends with the state of an undo, unless the run is waiting for an answer. Otherwise
-    // it ends with the run's detail or, if there is none, with the last decision.
-    let outcome = match (&run.undo, &run.last_decision) {
-        (Some(undo), _) if run.status != RunState::Waiting => undo.to_string(),
-        (_, Some(decision)) if run.detail.is_empty() => decision.to_string(),
-        _ => run.detail.clone(),
-    };
-    if !outcome.is_empty() {
-        _ = write!(text, ": {}", visible(&outcome));
-    }
-    text
-}
-
-fn format_run_details(run: &RunDetail) -> String {
-    let mut text = format_run(&run.summary);
-    _ = write!(text, "\nstarted by {}", visible(&run.summary.by));
-    for decision in &run.decisions {
-        _ = write!(text, "\n{} at {}", visible(&decision.to_string()), decision.at);
-        if !decision.reason.is_empty() {
-            _ = write!(text, ": {}", visible(&decision.reason));
-        }
-    }
-    if let Some(undo) = &run.summary.undo {
-        let at = undo.at.as_ref().map_or_else(String::new, |at| format!(" at {at}"));
-        _ = write!(text, "\n{}{at}", visible(&undo.to_string()));
-    }
-
-    for step in &run.steps {
-        let status = &step.status;
-        let indent = "  ".repeat(step.depth);
-        _ = write!(text, "\n  {status:8} {indent}{}", visible(&step.name));
-        if !step.result.is_empty() {
-            _ = write!(text, ": {}", visible(&step.result));
-        }
-    }
-
-    for effect in &run.effects {
-        let end = match (&effect.undone_at, &effect.until) {
-            (Some(at), _) => format!(", undone at {at}"),
-            (None, Some(at)) => format!(", until {at}"),
-            (None, None) => String::new(),
-        };
-        _ = write!(text, "\neffect: {}{end}", visible(&effect.description));
-    }
-
-    text += &format_questions(run);
-    if let Some(link) = &run.link {
-        _ = write!(text, "\n{}", visible(link));
-    }
-    text
-}
-
-/// Formats a run's pending questions, with the command for each possible answer.
-fn format_questions(run: &RunDetail) -> String {
-    let mut text = String::new();
-    for question in &run.questions {
-        _ = write!(text, "\n{}", visible(&question.text));
-        for line in question.plan.iter().chain(&question.undo) {
-            _ = write!(text, "\n  {}", visible(line));
-        }
-
-        _ = write!(text, "\n  Answer by {}:", question.deadline);
-        let question_flag = match run.questions.len() {
-            1 => String::new(),
-            _ => format!(" --question {}", question.key),
-        };
-        for answer in &question.answers {
-            let answer = answer.name();
-            let id = &run.summary.id;
-            _ = write!(text, "\n    watchfire respond {answer} {id}{question_flag}");
-        }
-    }
-    text
 }
 
 pub fn format_plan(plan: &PlaybookPlan, indent: &str) -> String {
@@ -399,9 +340,7 @@ async fn set_stopped(common: &ClusterArgs, stopped: bool) -> Result<()> {
     emit(common.output, &json!({ "stopped": stopped }), || match (outcome, stopped) {
         (CommitOutcome::Unchanged, true) => "all responses are already stopped".into(),
         (CommitOutcome::Unchanged, false) => "responses are not stopped".into(),
-        (_, true) => {
-            "all responses are stopped; resume them with `watchfire respond resume`".into()
-        }
+        (_, true) => STOPPED_NOTICE.into(),
         (_, false) => "responses resumed".into(),
     })
 }

@@ -1,6 +1,7 @@
-//! Tests of approvals and run history on three nodes, through the console's forms.
+//! Tests of approvals and run history on three nodes, through the console's forms and commands.
 
 use crate::support::cluster::Cluster;
+use crate::support::command::output;
 use crate::support::scenarios::approvals::{crowdsec, request_block};
 use crate::support::session::between;
 use serde_json::json;
@@ -73,6 +74,20 @@ fn approved_block_shows_who_approved_and_undid_it() {
     assert!(printed.contains("Undone by eve at"), "{printed}");
     assert!(printed.contains(&format!("Approved by bob at {approved_at}: <i>real")), "{printed}");
     assert!(printed.contains("deny 203.0.113.77, undone at"), "{printed}");
+    assert!(!printed.contains(" end\n"), "{printed}");
+    assert!(printed.contains("steps not run: Block IPv6 address"), "{printed}");
+
+    // `respond run` waits for the result, and succeeds whatever that is.
+    let block = |options: &[&str]| {
+        output(cluster.dir(), &[&["respond", "run", "block address"], options].concat())
+    };
+    let blocked = block(&["--set=address=203.0.113.77"]);
+    assert!(blocked.contains("the run succeeded\neffect: "), "{blocked}");
+    assert!(blocked.contains("to undo: watchfire respond undo "), "{blocked}");
+    let refused = block(&["--set=address=127.0.0.1"]);
+    assert!(refused.contains("the run failed: ") && !refused.contains("to undo"), "{refused}");
+    let waiting = block(&["--set=address=203.0.113.78", "--approval"]);
+    assert!(waiting.contains("watchfire respond approve "), "{waiting}");
 }
 
 #[test]

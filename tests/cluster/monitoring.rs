@@ -128,7 +128,8 @@ fn health_lists_failing_dependencies() {
     cluster.run("playbook publish block.json");
     assert!(run(cluster.dir(), &["playbook", "activate", "block address", "1"]).status.success());
     cluster.settle();
-    output(cluster.dir(), &["respond", "run", "block address", "--set", "address=198.51.100.7"]);
+    let block = ["respond", "run", "block address", "--set=address=198.51.100.7", "--output=json"];
+    output(cluster.dir(), &block);
     wait_for_dependency(&cluster, "actuator", "bans", "down");
 }
 

@@ -160,7 +160,8 @@ fn block_applies_once_despite_kill_and_can_be_undone() {
     assert!(proposed.contains("Block 198.51.100.7 for 60 minutes on edge"), "{proposed}");
     assert_eq!(site.blocks(attacker), 0, "a plan changes nothing");
 
-    site.run(&["respond", "run", "block address", "--finding", &finding]);
+    // With JSON output, the command does not wait for the change.
+    site.run(&["respond", "run", "block address", "--finding", &finding, "--output", "json"]);
     until("the firewall is being changed", || site.dir.join("changing").exists().then_some(()));
     site.kill();
     site.start();
