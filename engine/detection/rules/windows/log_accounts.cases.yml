@@ -265,7 +265,7 @@
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserName: kim,
        ServicePrincipalNames: 'GC/dc1.example/example RPC/1._msdcs.example
          Dfsr-12F9A27C-BF97-4787-9364-D31B6C55EB04/dc2.example', DnsHostName: dc2.example}
-- rule: Zerologon exploitation (CVE-2020-1472)
+- rule: Computer account password set anonymously
   fires:
     - {Channel: Security, EventID: 4742, Computer: dc1.example, SubjectUserSid: S-1-5-7,
        TargetUserName: DC1$, PasswordLastSet: '12/22/2026 1:00:00 AM'}

@@ -790,13 +790,13 @@ falsepositives:
   - Promotion of a domain controller
 level: high
 ---
-title: Zerologon exploitation (CVE-2020-1472)
+title: Computer account password set anonymously
 id: e7fc2c3b-8e5b-4d71-b2b5-a71d8d09585b
 name: windows_anonymous_password
 status: test
 description: >
-  A computer account's password was set anonymously. Zerologon does this, but so does Windows, so
-  the event is high only together with a Netlogon failure.
+  A computer account's password was set anonymously. Zerologon (CVE-2020-1472) does this, but so
+  does Windows, so the event is high only together with a Netlogon failure.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -814,7 +814,6 @@ detection:
   condition: selection and not filter_password
 falsepositives:
   - Promotion of a domain controller
-  - Unlikely
 level: low
 ---
 title: 'Zerologon: Netlogon failure and anonymous password change'
