@@ -1,6 +1,6 @@
 //! Renders incidents and their recommended actions as text and as JSON.
 
-use super::lines::TextPage;
+use super::lines::{TextPage, shorten};
 use super::{TerminalStyle, time_json};
 use crate::RunReport;
 use crate::evidence::{rule_name, rules_json};
@@ -123,7 +123,7 @@ fn show_timeline(page: &mut TextPage, examples: &[Example]) {
     most_severe.truncate(MAX_STEPS);
     most_severe.sort_by_key(|step| step.time);
     for (index, step) in most_severe.iter().enumerate() {
-        let summary: String = visible(step.summary).chars().take(MAX_STEP_CHARS).collect();
+        let summary = shorten(&visible(step.summary), MAX_STEP_CHARS);
         let rule = step.rule.map_or(String::new(), |rule| format!("{}: ", visible(rule)));
         let name = if index == 0 { "timeline" } else { "" };
         page.field(name, &format!("{} {rule}{summary}", formatting::time(step.time)));

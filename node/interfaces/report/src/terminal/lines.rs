@@ -132,14 +132,37 @@ pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
     lines
 }
 
+/// Shortens `text` to at most `max` characters, and marks the cut with an ellipsis.
+///
+/// The cut falls between words, unless that would waste over a quarter of the room: the start of
+/// a long path or an encoded command is still evidence.
+pub(super) fn shorten(text: &str, max: usize) -> String {
+    let truncated = formatting::truncate(text, max);
+    if truncated == text {
+        return truncated;
+    }
+
+    match truncated.rsplit_once(' ') {
+        Some((words, fragment)) if fragment.chars().count() <= max / 4 => format!("{words} …"),
+        _ => truncated,
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use super::wrap;
+    use super::{shorten, wrap};
 
     #[test]
     fn lines_break_between_words_only() {
         assert_eq!(wrap("one two three", 8), ["one two", "three"]);
         assert_eq!(wrap("a averyverylongword b", 6), ["a", "averyverylongword", "b"]);
         assert_eq!(wrap("", 6), [""]);
+    }
+
+    #[test]
+    fn long_text_is_cut_between_words_and_marked() {
+        assert_eq!(shorten("MemberName Zoë, TargetUserName", 20), "MemberName Zoë, …");
+        assert_eq!(shorten("sh -c 0123456789abcdef", 20), "sh -c 0123456789abc…");
+        assert_eq!(shorten("logon success as ann", 20), "logon success as ann");
     }
 }
