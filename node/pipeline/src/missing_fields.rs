@@ -44,8 +44,8 @@ struct ClassCounts {
     fields: [FieldCount; MAX_FIELDS],
 }
 
-/// Counts the missing fields of one event. All events of a class must require the same fields in
-/// the same order, which saves a lookup by name.
+/// Counts the missing fields of one event. A field must have the same position for all events of
+/// a class, which saves a lookup by name.
 struct EventCheck<'a> {
     counts: &'a mut [FieldCount; MAX_FIELDS],
     position: usize,
@@ -57,6 +57,11 @@ impl EventCheck<'_> {
             self.counts[self.position].field = field;
             self.counts[self.position].missing += 1;
         }
+        self.position += 1;
+    }
+
+    /// Passes over a field that this event's log cannot have.
+    const fn skip(&mut self) {
         self.position += 1;
     }
 }
@@ -112,9 +117,21 @@ impl FieldCounts {
                 check.require("version", &tls.version);
             }
             Body::Authentication(logon) => {
+                let outcome = (logon.outcome != AuthOutcome::Unknown).then_some(());
                 check.require("src_host", &event.src);
-                check.require("user", &event.user);
-                check.require("outcome", &(logon.outcome != AuthOutcome::Unknown).then_some(()));
+                // SSH encrypts the logon, so no network sensor can log its account. Only Zeek
+                // infers the outcome.
+                match (event.origin.product.as_str(), event.origin.service.as_str()) {
+                    ("suricata", "ssh") => {}
+                    ("zeek", "ssh") => {
+                        check.skip();
+                        check.require("outcome", &outcome);
+                    }
+                    _ => {
+                        check.require("user", &event.user);
+                        check.require("outcome", &outcome);
+                    }
+                }
             }
             Body::Generic if class == EventClass::Api => {
                 check.require("src_host", &event.src);
@@ -198,5 +215,19 @@ mod tests {
         assert!(many[0].is_never_supplied());
         assert!(!many[1].is_never_supplied());
         assert!(!few[0].is_never_supplied());
+    }
+
+    #[test]
+    fn fields_that_ssh_hides_from_sensors_are_not_missing() {
+        let mut counts = FieldCounts::default();
+        for (product, service) in [("suricata", "ssh"), ("zeek", "ssh"), ("linux", "sshd")] {
+            let body = Body::Authentication(Box::default());
+            counts.add(&Event::new(Timestamp::default(), Origin::new(product, service), body));
+        }
+
+        let missing = counts.missing();
+        let by_field: Vec<_> =
+            missing.iter().map(|count| (count.field.as_str(), count.missing)).collect();
+        assert_eq!(by_field, [("src_host", 3), ("user", 1), ("outcome", 2)]);
     }
 }
