@@ -4,8 +4,9 @@
 //! ones differ, as when a field disappears. `before` and `usual` are values of that baseline.
 
 use crate::{QualityChange, QualityIssue};
-use domain::Timestamp;
-use formatting::{duration, number, percent, time, visible};
+use domain::{EventClass, Timestamp};
+use formatting::{duration, list, number, percent, time, visible};
+use std::collections::BTreeMap;
 
 /// Formats a fraction from 0 to 1 as a percentage.
 fn share(part: f64) -> String {
@@ -38,12 +39,48 @@ fn approximate(count: u64) -> String {
     }
 }
 
+fn affected_records(issue: &QualityIssue) -> String {
+    issue.class.map_or("records".to_owned(), |class| format!("{} records", class.name()))
+}
+
+fn affected_field(issue: &QualityIssue) -> String {
+    issue.field.as_deref().map_or("a field".to_owned(), |name| format!("`{}`", visible(name)))
+}
+
+/// Describes the changes of one source in few sentences.
+///
+/// Optional fields that vanished together share a sentence. They come last, because a different
+/// mix of events is enough to make them vanish.
+pub fn summarize_issues(issues: &[QualityIssue]) -> Vec<String> {
+    let mut sentences = Vec::new();
+    let mut fields_by_subject: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for issue in issues {
+        if !matches!(issue.change, QualityChange::Vanished { .. }) {
+            sentences.push(describe_issue(issue));
+            continue;
+        }
+
+        let during = period(issue.since, issue.last, issue.until);
+        let records = match issue.class {
+            // This class has no name that a reader of the log would know.
+            Some(EventClass::Generic) => "records".to_owned(),
+            _ => affected_records(issue),
+        };
+        let subject = format!("{records} {during}");
+        fields_by_subject.entry(subject).or_default().push(affected_field(issue));
+    }
+
+    for (subject, fields) in fields_by_subject {
+        let fields = list(&fields);
+        sentences.push(format!("far fewer {subject} contain {fields}"));
+    }
+    sentences
+}
+
 /// Describes a quality change in one sentence, without naming the source.
 pub fn describe_issue(issue: &QualityIssue) -> String {
-    let class = issue.class.map_or("", |class| class.name());
-    let records = if class.is_empty() { "records".to_owned() } else { format!("{class} records") };
-    let field =
-        issue.field.as_deref().map_or("a field".to_owned(), |name| format!("`{}`", visible(name)));
+    let records = affected_records(issue);
+    let field = affected_field(issue);
     // The share of the sampled records that are affected.
     let now = percent(issue.cases, issue.looked_at);
     let during = period(issue.since, issue.last, issue.until);
@@ -159,7 +196,6 @@ fn period(since: Timestamp, last: Timestamp, until: Option<Timestamp>) -> String
 #[cfg(test)]
 mod tests {
     use super::*;
-    use domain::EventClass;
 
     fn issue(field: Option<&str>, change: QualityChange) -> QualityIssue {
         let at = |s: i64| Timestamp::from_micros((1_767_600_000 + s) * 1_000_000);
@@ -219,5 +255,24 @@ mod tests {
         assert!(text.contains("about 910 new"), "{text}");
         assert!(text.contains("from 2026-01-05T08:03:00Z to 2026-01-05T08:10:00Z"), "{text}");
         assert!(!text.contains('\u{202e}'));
+    }
+
+    #[test]
+    fn only_optional_fields_that_vanish_together_share_a_sentence() {
+        let vanished = |field| QualityIssue {
+            class: Some(EventClass::Generic),
+            ..issue(Some(field), QualityChange::Vanished { before: 0.86 })
+        };
+        let required = issue(Some("orig_bytes"), QualityChange::Missing { before: 0.0 });
+        let later = QualityIssue { since: required.last, ..vanished("Binary") };
+
+        assert_eq!(
+            summarize_issues(&[vanished("param1"), required.clone(), later, vanished("param2")]),
+            [
+                describe_issue(&required).as_str(),
+                "far fewer records since 2026-01-05T08:03:00Z contain `param1` and `param2`",
+                "far fewer records since 2026-01-05T08:10:00Z contain `Binary`",
+            ]
+        );
     }
 }

@@ -29,7 +29,7 @@ mod reference;
 #[cfg(test)]
 mod tests;
 
-pub use description::describe_issue;
+pub use description::{describe_issue, summarize_issues};
 pub use issue::{QualityChange, QualityIssue};
 
 use check::{IssueLog, IssueSubject};

@@ -85,7 +85,7 @@ fn overview(report: &RunReport) -> String {
     parts.join(" · ")
 }
 
-/// Reports how far learning has come, or which model bundle is in use.
+/// Reports how far learning has come. The JSON and the HTML report identify the model bundle.
 fn state(page: &mut TextPage, report: &RunReport) {
     match report.state {
         RunState::Learning { rows, needed } => {
@@ -97,17 +97,16 @@ fn state(page: &mut TextPage, report: &RunReport) {
         }
         RunState::Ready => {
             let Some(bundle) = &report.bundle else { return };
-            let version = visible(&bundle.version);
-            let id = &bundle.id;
-            let budget = visible(&report.budget);
-            let rows = plural(bundle.rows, "benign row", "benign rows");
-            let models = format!("ready: bundle {version} ({id:.12}), trained on {rows}");
+            let events = plural(bundle.rows, "event", "events");
             // Hosts and accounts are being tracked, but no site has trained their models yet.
             let windows = match (report.windows.entities, report.windows.trained_sites) {
-                (1.., 0) => "; hosts and accounts are scored only after a working day of logs",
+                (1.., 0) => "; they need a working day of logs to spot unusual hosts and accounts",
                 _ => "",
             };
-            page.note("State", &format!("{models}; false positive budget {budget}{windows}"));
+            page.note(
+                "State",
+                &format!("the models learned what is normal from {events}{windows}"),
+            );
         }
     }
 }
@@ -200,11 +199,11 @@ fn source_problems(page: &mut TextPage, source: &SourceReport) {
 
 fn quality_changes(page: &mut TextPage, source: &SourceReport) {
     let name = visible(&source.name);
-    for note in source.quality.iter().take(MAX_QUALITY_CHANGES) {
-        page.note("Quality", &format!("{name}: {}", data_quality::describe_issue(note)));
+    let sentences = data_quality::summarize_issues(&source.quality);
+    for sentence in sentences.iter().take(MAX_QUALITY_CHANGES) {
+        page.note("Quality", &format!("{name}: {sentence}"));
     }
-    let more =
-        source.quality.len().saturating_sub(MAX_QUALITY_CHANGES) as u64 + source.quality_dropped;
+    let more = sentences.len().saturating_sub(MAX_QUALITY_CHANGES) as u64 + source.quality_dropped;
     if more > 0 {
         let count = plural(more, "more change", "more changes");
         page.note("Quality", &format!("{name}: {count} (--report lists them)"));
