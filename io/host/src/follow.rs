@@ -21,7 +21,7 @@ use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 /// The delay after an idle or waiting [`Step`]: imperceptible, and under 0.1% of a core per file.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -32,6 +32,9 @@ pub const GRACE_POLLS: u32 = 5;
 
 /// Files opened per poll before yielding to the caller.
 const MAX_OPENS_PER_POLL: usize = 4;
+
+/// The shortest time for which a log is assumed to use one file. Rotating takes far less.
+const MIN_FILE_LIFETIME: Duration = Duration::from_secs(10);
 
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -71,6 +74,8 @@ pub struct Follower {
     finished: Option<OpenFile>,
     /// The reason for a gap that the next poll reports.
     gap: Option<String>,
+    /// The last time at which the whole log had been read, by the clock that dates files.
+    caught_up_at: SystemTime,
 }
 
 impl Follower {
@@ -78,7 +83,16 @@ impl Follower {
     pub fn new(path: &Path) -> Self {
         let name = path.display().to_string();
         let path = path.to_owned();
-        Self { path, name, current: None, next: 0, queued: None, finished: None, gap: None }
+        Self {
+            path,
+            name,
+            current: None,
+            next: 0,
+            queued: None,
+            finished: None,
+            gap: None,
+            caught_up_at: UNIX_EPOCH,
+        }
     }
 
     /// Resumes from a checkpoint: first the rest of its file, wherever that was rotated to, and
@@ -294,6 +308,7 @@ impl Follower {
         let Some(current) = &mut self.current else { return Ok(Step::Idle) };
         if matches!(LogFile::at(&self.path), Ok(Some(file)) if file.id == current.segment.id) {
             current.idle_polls = 0;
+            self.caught_up_at = SystemTime::now();
             return Ok(Step::Idle);
         }
 
@@ -305,7 +320,11 @@ impl Follower {
         let Some(current) = &mut self.current else { return Ok(Step::Idle) };
         current.idle_polls = if next.is_some() { current.idle_polls.saturating_add(1) } else { 0 };
         let is_in_grace_period = !compressed && current.idle_polls < GRACE_POLLS;
-        if next.is_none() || is_in_grace_period {
+        if next.is_none() {
+            self.caught_up_at = SystemTime::now();
+            return Ok(Step::Idle);
+        }
+        if is_in_grace_period {
             return Ok(Step::Idle);
         }
 
@@ -342,19 +361,36 @@ impl Follower {
         }
     }
 
-    /// Returns the rotated file to continue with if the checkpoint's file is gone, in which case
-    /// files between the two may have been deleted unread.
+    /// Returns the file to continue with if the checkpoint's file is gone, and files between the
+    /// two may have been deleted unread.
     fn successor_after_gap(&self, at: &FollowCheckpoint) -> io::Result<Option<LogFile>> {
         let rotated = rotated_files(&self.path)?;
-        // An empty file has no content by which to recognize its compressed copy.
-        if at.head.len == 0 && rotated.iter().any(|file| file.compressed) {
+        if rotated.iter().any(|file| is_empty_copy(file, at)) {
             return Ok(None);
         }
 
-        let Some(newer) = rotated.into_iter().find(|file| file.modified > at.modified) else {
-            return Ok(None);
+        let newer = match rotated.into_iter().find(|file| file.modified > at.modified) {
+            Some(file) => Some(file),
+            None => self.live_file_after_gap(at)?,
         };
+        let Some(newer) = newer else { return Ok(None) };
         Ok(self.find(at)?.is_none().then_some(newer))
+    }
+
+    /// Returns the live file if another may have come and gone since the checkpoint's file. A log
+    /// that is merely moved away or deleted, and then created again, loses nothing.
+    fn live_file_after_gap(&self, at: &FollowCheckpoint) -> io::Result<Option<LogFile>> {
+        let Some(live) = LogFile::at(&self.path)? else { return Ok(None) };
+        if let Some(queued) = self.queued.as_ref().filter(|queued| queued.id != live.id) {
+            return Ok(find_by_id(&self.path, queued.id)?.is_none().then_some(live));
+        }
+
+        // Not every file system records when a file was created.
+        let meta = self.path.metadata()?;
+        let created = meta.created().or_else(|_| meta.modified())?;
+        let written = UNIX_EPOCH + Duration::from_nanos(at.modified.max(0).unsigned_abs());
+        let unobserved_since = written.max(self.caught_up_at);
+        Ok((created > unobserved_since + MIN_FILE_LIFETIME).then_some(live))
     }
 
     /// Returns the first rotated file modified after `time`, or else the live log.
@@ -382,6 +418,19 @@ impl Follower {
         }
         Ok(self.chain().or_else(ignore_missing_dir)?.into_iter().rev().find(matches_content))
     }
+}
+
+/// Returns whether `file` can be the compressed copy of a checkpoint's empty file, which has no
+/// content by which to recognize it.
+fn is_empty_copy(file: &LogFile, at: &FollowCheckpoint) -> bool {
+    // A compressor may keep only the whole seconds of a file's time.
+    let seconds = |nanoseconds: i64| nanoseconds / 1_000_000_000;
+    if at.head.len > 0 || !file.compressed || seconds(file.modified) < seconds(at.modified) {
+        return false;
+    }
+
+    let source = ByteSource::open(&InputLocation::File(file.path.clone()));
+    source.is_ok_and(|mut source| source.peek(1).is_ok_and(<[u8]>::is_empty))
 }
 
 /// Reads the first bytes of a file, and the last ones before `offset`.

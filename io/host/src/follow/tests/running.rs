@@ -197,6 +197,69 @@ fn rotated_file_deleted_unread_reports_gap() {
 }
 
 #[test]
+fn deletion_of_every_rotated_file_reports_gap() {
+    for stalls_between_files in [false, true] {
+        let mut log = Fixture::new();
+        log.write(3);
+        let mut follower = log.follower();
+        follower.poll(&mut log.received).unwrap();
+        log.rotate();
+        fs::write(log.log(), "never read\n").unwrap();
+        if stalls_between_files {
+            while follower.poll(&mut log.received).unwrap() == Step::Idle {}
+        } else {
+            let first = File::open(log.path("conn.log.1")).unwrap();
+            first.set_modified(std::time::UNIX_EPOCH).unwrap();
+        }
+
+        log.rotate();
+        log.write(3);
+        fs::remove_file(log.path("conn.log.2")).unwrap();
+        fs::remove_file(log.path("conn.log.1")).unwrap();
+        log.drain(&mut follower);
+
+        assert_eq!(log.received, log.written);
+        assert_eq!(log.gaps.len(), 1, "{stalls_between_files}");
+    }
+}
+
+#[test]
+fn recreation_of_a_quiet_log_reports_no_gap() {
+    let mut log = Fixture::new();
+    log.write(3);
+    File::open(log.log()).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+    let mut follower = log.follower();
+    log.drain(&mut follower);
+
+    fs::remove_file(log.log()).unwrap();
+    log.write(3);
+    log.drain(&mut follower);
+    log.check();
+}
+
+#[test]
+fn deletion_after_an_empty_file_reports_gap() {
+    let mut log = Fixture::new();
+    File::create(log.log()).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+    let mut follower = log.follower();
+    log.drain(&mut follower);
+    log.rotate();
+    fs::write(log.log(), "never read\n").unwrap();
+
+    for _ in 0..2 {
+        log.rotate();
+        log.compress("conn.log.1");
+        log.write(3);
+    }
+    fs::remove_file(log.path("conn.log.3")).unwrap();
+    fs::remove_file(log.path("conn.log.2.gz")).unwrap();
+    log.drain(&mut follower);
+
+    assert_eq!(log.received, log.written);
+    assert_eq!(log.gaps.len(), 1);
+}
+
+#[test]
 fn compressed_rotations_report_no_gap() {
     for lines in [0, 3] {
         let mut log = Fixture::new();
