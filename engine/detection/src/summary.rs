@@ -1,5 +1,7 @@
 //! One-line event summaries.
 
+mod windows;
+
 use crate::lineage::Lineage;
 use domain::event::{ApiCall, AuthActivity, Http, Process, Value, file_name};
 use domain::{Body, Endpoint, Event, Text};
@@ -189,11 +191,14 @@ fn summarize_process(event: &Event, process: &Process<'_>, ancestors: &[Text]) -
     line
 }
 
-/// Summarizes a host log record by its log, event ID and most informative fields.
+/// Summarizes a host log record by its meaning or log, event ID and most informative fields.
 fn summarize_host_record(event: &Event) -> String {
     let mut line = event.origin.service.to_string();
     if let Some(Value::Int(id)) = event.extra("EventID") {
-        line.push_str(&format!(" {id}"));
+        line = match windows::describe(event) {
+            Some(description) => format!("{} (event {id})", description.action),
+            None => format!("{line} {id}"),
+        };
     }
     for (name, value) in summary_fields(event).take(MAX_SUMMARY_FIELDS) {
         line.push_str(&format!(", {name} {}", abbreviate(value, MAX_VALUE_CHARS)));
@@ -201,10 +206,15 @@ fn summarize_host_record(event: &Event) -> String {
     line
 }
 
+/// Returns the labels and values of the event's own descriptive fields, or else of the usual ones.
 fn summary_fields(event: &Event) -> impl Iterator<Item = (&str, &str)> {
-    let fields =
-        SUMMARY_FIELDS.into_iter().filter_map(|name| Some((name, event.extra(name)?.as_str()?)));
-    fields.filter(|(_, value)| !value.is_empty())
+    let value = |name| event.extra(name)?.as_str().filter(|value| !value.is_empty());
+
+    let own = windows::describe(event).into_iter().flat_map(|description| description.fields);
+    let own: Vec<_> = own.filter_map(|&(label, name)| Some((label, value(name)?))).collect();
+    let usual: &[&str] = if own.is_empty() { &SUMMARY_FIELDS } else { &[] };
+
+    own.into_iter().chain(usual.iter().filter_map(move |&name| Some((name, value(name)?))))
 }
 
 /// Collapses whitespace and truncates `text` to `chars` characters.
@@ -213,5 +223,45 @@ pub fn abbreviate(text: &str, chars: usize) -> String {
     match flat.char_indices().nth(chars) {
         None => flat,
         Some((end, _)) => format!("{}…", &flat[..end]),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::Timestamp;
+    use domain::event::Origin;
+
+    fn windows_summary(log: &str, id: i64, fields: &[(&str, &str)]) -> String {
+        let mut event =
+            Event::new(Timestamp::default(), Origin::new("windows", log), Body::Generic);
+        event.extra.push(("EventID".into(), Value::Int(id)));
+        for &(name, value) in fields {
+            event.extra.push((name.into(), Value::Text(value.into())));
+        }
+        summarize(&event, &Lineage::default())
+    }
+
+    #[test]
+    fn known_windows_event_is_described_in_words() {
+        let fields = [("Param1", "ann"), ("Param3", "203.0.113.9")];
+
+        assert_eq!(
+            windows_summary("terminalservices-remoteconnectionmanager", 1149, &fields),
+            "RDP authentication (event 1149), account ann, from 203.0.113.9"
+        );
+    }
+
+    #[test]
+    fn known_windows_event_without_its_fields_shows_its_message() {
+        assert_eq!(
+            windows_summary("system", 7009, &[("message", "Timeout")]),
+            "service start timed out (event 7009), message Timeout"
+        );
+    }
+
+    #[test]
+    fn same_id_in_another_log_is_not_described() {
+        assert_eq!(windows_summary("application", 1149, &[]), "application 1149");
     }
 }
