@@ -256,7 +256,7 @@ fn describe_effect(effect: &ExceptionPreview) -> String {
         let id = finding.id.to_string();
         let at = time(finding.last_seen);
         let entity = visible(&finding.entity.to_string());
-        text += &format!("    {id:.12}  {at}  {}: {entity}\n", finding.class.title());
+        text += &format!("    {id:.12}  {at}  {}: {entity}\n", finding.class.display_title());
     }
     if hidden > MAX_PREVIEW_FINDINGS {
         text += &format!("    and {} more\n", number((hidden - MAX_PREVIEW_FINDINGS) as u64));

@@ -89,7 +89,7 @@ async fn list(findings: &FindingSource) -> Result<()> {
     for record in &labelled {
         let at = time(label_stamp(record).unwrap_or_default().wall);
         let kind = classification_name(record.classification());
-        let class = record.name();
+        let class = record.display_name();
         let entity = visible(&record.entity.to_string());
         text += &format!("{}  {at}  {kind:14}  {class}: {entity}\n", record.id);
     }
@@ -122,9 +122,8 @@ async fn apply_label(
         return print(&format!("removed the label of {id}; models no longer use it\n"));
     }
 
-    let class = record.name();
-    let entity = visible(&record.entity.to_string());
-    println!("{:.8}: {class} by {entity} is a {}", id.to_string(), classification_name(new));
+    let headline = visible(&record.to_finding().headline());
+    println!("{:.8}: {headline} is a {}", id.to_string(), classification_name(new));
     if let FindingSource::Local(_) = findings {
         let changes = findings.label_effects(id, &args.budget)?;
         for change in &changes {

@@ -118,6 +118,7 @@ fn logon_reopens_closed_guessing() {
     assert_eq!(chat.count("Attacker logged on as kim"), 1);
     let shown = cluster.run(&format!("incidents show {}", string(&guessing["id"])));
     assert!(shown.contains("reopened 1 finding"), "{shown}");
+    assert!(string(&reopened["advice"]).starts_with("Reset the password"), "{reopened}");
 }
 
 #[test]

@@ -355,6 +355,13 @@ fn rank_actors<'a>(findings: &[&'a Finding]) -> Vec<Actor<'a>> {
 fn assess(group: &FindingGroup<'_>, escalations: &Escalations) -> (Severity, Vec<String>) {
     let mut applied: Vec<&Escalation> =
         group.findings.iter().filter_map(|finding| escalations.get(finding.id)).collect();
+
+    // A chain matches once for each finding that can end it. The findings are in time order and the
+    // sort is stable, so the earliest of its most severe matches remains.
+    applied.sort_by_key(|escalation| Reverse(escalation.severity));
+    let mut chains = BTreeSet::new();
+    applied.retain(|escalation| escalation.chain.as_ref().is_none_or(|title| chains.insert(title)));
+
     applied.sort_by_key(|escalation| (Reverse(escalation.severity), &escalation.reason));
     applied.dedup_by_key(|escalation| &escalation.reason);
 
@@ -372,6 +379,16 @@ fn assess(group: &FindingGroup<'_>, escalations: &Escalations) -> (Severity, Vec
     }
     reasons.truncate(MAX_REASONS);
     (severity, reasons)
+}
+
+/// Returns whether the findings show that an attacker has logged on.
+fn has_hostile_logon(group: &FindingGroup<'_>, filings: &Filings) -> bool {
+    let is_intrusion = matches!(group.key, IncidentKey::Intrusion(_));
+    group
+        .findings
+        .iter()
+        .filter(|finding| is_intrusion || finding.class == FindingClass::BruteForce)
+        .any(|finding| !intrusions::logged_on_accounts(finding, filings).is_empty())
 }
 
 fn build_incident(
@@ -395,6 +412,9 @@ fn build_incident(
     let advice = match &group.key {
         IncidentKey::Background { .. } if main.class == FindingClass::BruteForce => {
             recommendations::background_guessing_steps()
+        }
+        _ if main.class == FindingClass::BruteForce && has_hostile_logon(group, filings) => {
+            recommendations::break_in_steps(main)
         }
         IncidentKey::Intrusion(source) => recommendations::steps(main, main.entity != *source),
         key => recommendations::steps(main, matches!(key, IncidentKey::Internal(_))),

@@ -35,6 +35,7 @@ pub mod terms;
 pub mod time;
 pub mod timeline;
 pub mod verdict;
+pub mod wording;
 
 /// A string stored inline up to 24 bytes, so that IDs, services and states need no allocation.
 pub type Text = compact_str::CompactString;

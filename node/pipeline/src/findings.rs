@@ -16,6 +16,7 @@ pub use stored::{StoredReplay, StoredVerdict};
 
 use detection::incidents::{TargetCall, target_account, target_call, target_host};
 use domain::entity::Entity;
+use domain::wording::EntityRole;
 use domain::{Contribution, Example, Finding, Host, Severity, Text};
 use formatting::visible;
 use serde_json::{Map, Value, json};
@@ -175,9 +176,20 @@ pub fn attack(technique: &str) -> Value {
 }
 
 fn description(finding: &Finding) -> String {
-    let targets = finding.targets.top();
+    let role = finding.entity_role();
+    let entity = finding.entity.to_string();
+    let mut targets = finding.targets.top();
+    if role != EntityRole::Actor {
+        // The sentence has named the victim already.
+        targets.retain(|(target, _)| target_account(target).unwrap_or(target.as_str()) != entity);
+    }
+
     let first = |target: &str| {
-        let preposition = if target_call(target).is_some() { "with the" } else { "against" };
+        let preposition = match role {
+            _ if target_call(target).is_some() => "with the",
+            EntityRole::Victim => "on",
+            EntityRole::Actor | EntityRole::Location => "against",
+        };
         format!(" {preposition} {target}")
     };
     let against = match targets.first() {
@@ -188,7 +200,8 @@ fn description(finding: &Finding) -> String {
 
     let class = finding.name();
     let kind = finding.entity.kind();
-    format!("{class} by {kind} {}{against}: {} matching events", finding.entity, finding.count)
+    let preposition = role.preposition();
+    format!("{class} {preposition} {kind} {entity}{against}: {} matching events", finding.count)
 }
 
 /// Returns a risk score from 0 to 100: 20 points per severity level, plus up to 20 for the anomaly

@@ -90,11 +90,12 @@ fn describe_stamp(stamp: Option<Stamp>) -> String {
     })
 }
 
-/// Spells a class as ATT&CK does. `FindingClass::name` has the spelling "defence", which cannot
-/// change because it is also the value in JSON.
+/// Spells a class as people see it elsewhere. `FindingClass::name` cannot change, because it is
+/// also the value in JSON.
 const fn class_name(class: domain::FindingClass) -> &'static str {
     match class {
         domain::FindingClass::DefenceEvasion => "defense_evasion",
+        domain::FindingClass::InsiderMisuse => "account_misuse",
         other => other.name(),
     }
 }

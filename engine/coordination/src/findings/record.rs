@@ -171,6 +171,11 @@ impl ReplicatedFinding {
         }
     }
 
+    /// Returns [`Self::name`] as people see it.
+    pub fn display_name(&self) -> &'static str {
+        self.to_finding().display_name()
+    }
+
     pub fn verdicts(&self) -> u64 {
         counts::total(&self.counts)
     }

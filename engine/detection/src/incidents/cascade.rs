@@ -117,7 +117,7 @@ fn reason(victim: &Entity, cause: &Finding, effect: &Finding) -> String {
         "Raised from {} because {victim} attacked others after it was the target of {} \
          involving {} at {} (finding {:.12}).",
         effect.severity.name(),
-        cause.name(),
+        cause.display_name(),
         cause.entity,
         time(cause.first_seen),
         cause.id.to_string(),

@@ -184,7 +184,12 @@ impl Escalations {
 
             // The entity may be the attacker, or the victim that logged the attack.
             let describe = |step: &&Finding| {
-                format!("{} involving {} at {}", step.name(), step.entity, time(step.first_seen))
+                format!(
+                    "{} involving {} at {}",
+                    step.display_name(),
+                    step.entity,
+                    time(step.first_seen)
+                )
             };
             let steps = steps.iter().map(describe).collect::<Vec<_>>().join(", then ");
             let reason = format!("Attack chain \"{}\": {steps}.", found.title);

@@ -40,12 +40,26 @@ pub(super) fn background_guessing_steps() -> Vec<&'static str> {
     block("background_guessing").unwrap_or_default()
 }
 
+/// Returns the steps for password guessing that was followed by a logon.
+pub(super) fn break_in_steps(guessing: &Finding) -> Vec<&'static str> {
+    let key = if involves_host(guessing) { "break_in" } else { "service_break_in" };
+    block(key).unwrap_or_default()
+}
+
+fn has_calls(finding: &Finding) -> bool {
+    replicated_targets(finding).any(|target| target_call(target).is_some())
+}
+
+/// Returns whether a finding has no API calls, and a target that is not an account.
+fn involves_host(finding: &Finding) -> bool {
+    !has_calls(finding)
+        && replicated_targets(finding).any(|target| target_account(target).is_none())
+}
+
 /// Returns the steps for a finding that involves none of the organization's hosts: one about API
 /// calls, sign-ins to a service, or requests to an unnamed server.
 fn steps_without_host(main: &Finding, is_internal: bool) -> Option<Vec<&'static str>> {
-    let has_calls = replicated_targets(main).any(|target| target_call(target).is_some());
-    // A target that is neither a call nor an account means that a host is involved.
-    if !has_calls && replicated_targets(main).any(|target| target_account(target).is_none()) {
+    if involves_host(main) {
         return None;
     }
 
@@ -54,7 +68,7 @@ fn steps_without_host(main: &Finding, is_internal: bool) -> Option<Vec<&'static 
         Entity::User(_) => {
             block(&format!("account_{}", main.class.name())).or_else(|| block("account"))
         }
-        _ if has_calls => block("anonymous_calls"),
+        _ if has_calls(main) => block("anonymous_calls"),
         // The class describes activity on a server, but only its external client is named.
         _ if !is_internal && main.class.is_on_host() => block("external_requests"),
         _ => None,
@@ -89,6 +103,8 @@ mod tests {
     fn every_class_has_steps() {
         let special = [
             "background_guessing",
+            "break_in",
+            "service_break_in",
             "flood",
             "external_scan",
             "external_anomaly",

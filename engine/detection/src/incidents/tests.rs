@@ -352,3 +352,33 @@ fn attacks_without_a_target_share_an_incident_only_through_an_entity() {
 
     assert_eq!(incidents.iter().map(|incident| incident.actor_count).collect::<Vec<_>>(), [1, 1]);
 }
+
+#[test]
+fn chain_with_several_last_steps_is_one_reason() {
+    let theft = finding("10.0.0.5", FindingClass::CredentialTheft, &[], 1);
+    let mut findings = vec![Finding { severity: Severity::High, ..theft }];
+    for hour in 1..=3 {
+        let mut step = finding("10.0.0.5", FindingClass::LateralMovement, &["10.0.0.9:22/tcp"], 1);
+        step.id = FindingId::new(&step.entity, step.class, hour);
+        step.first_seen = Timestamp::from_micros(hour * 3_600_000_000);
+        step.last_seen = step.first_seen;
+        findings.push(step);
+    }
+
+    let reasons = group(&findings, &Filings::new()).remove(0).escalations;
+
+    assert_eq!(reasons.len(), 1, "{reasons:?}");
+    assert!(reasons[0].ends_with("at +3600.0 s."), "{reasons:?}");
+}
+
+#[test]
+fn advice_searches_for_a_logon_only_if_none_is_known() {
+    let advice = |targets: &[&str]| {
+        let guessing = finding("10.0.0.5", FindingClass::BruteForce, targets, 30);
+        group(&[guessing], &Filings::new()).remove(0).advice
+    };
+
+    assert!(advice(&["10.0.0.9:22/tcp"]).starts_with("Search for successful logons"));
+    assert!(advice(&["10.0.0.9:22/tcp", "account kim"]).contains("account that logged on"));
+    assert!(advice(&["account kim"]).contains("account that signed in"));
+}

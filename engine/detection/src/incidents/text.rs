@@ -151,7 +151,7 @@ fn worst_activity(findings: &[&Finding], filings: &Filings) -> String {
     {
         return signatures;
     }
-    worst_rule(primary).map_or(primary.name(), Text::as_str).to_owned()
+    worst_rule(primary).map_or(primary.display_name(), Text::as_str).to_owned()
 }
 
 fn same_class<'a>(findings: &[&'a Finding], example: &Finding) -> Vec<&'a Finding> {
@@ -345,7 +345,7 @@ fn intrusion_title(source: &Entity, findings: &[&Finding], filings: &Filings) ->
     if fits(&title) {
         title
     } else {
-        with_detail(logon, &format!(": {}", primary_finding(actions).name()))
+        with_detail(logon, &format!(": {}", primary_finding(actions).display_name()))
     }
 }
 
@@ -399,10 +399,10 @@ fn activity(group: &FindingGroup<'_>, actors: &[Actor<'_>], filings: &Filings) -
     let primary = primary_finding(&group.findings);
     match &group.key {
         IncidentKey::Internal(entity) | IncidentKey::Sweep(entity) if primary.is_hypothesis() => {
-            about(entity, &format!(": {}", primary.name()))
+            about(entity, &format!(": {}", primary.display_name()))
         }
         IncidentKey::Attack(_, Some(victim)) if primary.is_hypothesis() => {
-            format!("{} against {victim}", primary.name())
+            format!("{} against {victim}", primary.display_name())
         }
         key => describe(key, &group.findings, actors, filings),
     }

@@ -526,9 +526,12 @@ fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
         }
         "rule" => text(Field::Rule),
         "technique" => text(Field::Technique),
-        // The class's stored name has the British spelling.
+        // Lists show these two classes under other names than the stored ones.
         "class" | "is" if value == "defense_evasion" => {
             Test::Text(Field::Class, FindingClass::DefenceEvasion.name().into())
+        }
+        "class" | "is" if value == "account_misuse" => {
+            Test::Text(Field::Class, FindingClass::InsiderMisuse.name().into())
         }
         "class" | "is" if is_class(value) => text(Field::Class),
         "class" | "is" => {

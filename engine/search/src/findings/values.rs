@@ -52,7 +52,8 @@ impl<'a> Values<'a> {
         let mut values = Self(Vec::with_capacity(32));
         values.add_entity(&record.entity);
 
-        for name in [record.class.title(), record.class.name(), record.name()] {
+        let class = record.class;
+        for name in [class.title(), class.display_title(), class.name(), record.name()] {
             values.add(&[Field::Class], name, None);
         }
         for title in record.rules.iter() {

@@ -230,7 +230,7 @@ impl Exporter for Report {
             let severity = finding.effective_severity();
             self.closed += u64::from(finding.status() == TriageStatus::Closed);
             *self.by_severity.entry(severity).or_default() += 1;
-            *self.by_class.entry(finding.name().to_string()).or_default() += 1;
+            *self.by_class.entry(finding.display_name().to_string()).or_default() += 1;
             *self.by_hour.entry(finding.first_seen.hour()).or_default() += 1;
 
             if self.rows.len() < MAX_LISTED_IN_PDF {
@@ -238,7 +238,7 @@ impl Exporter for Report {
                     format!("{:.8}", finding.id.to_string()),
                     severity.name().to_owned(),
                     format_minute(finding.last_seen),
-                    finding.name().to_string(),
+                    finding.display_name().to_string(),
                     finding.entity.to_string(),
                     finding.verdicts().to_string(),
                     status_name(finding.status()).to_owned(),

@@ -3,7 +3,7 @@
 //! An *example* is an event that is stored with its finding, and its *dossier* holds the models'
 //! detailed reasons. A *contribution* is one feature's share of the score.
 
-use super::evidence::rule_name;
+use super::evidence::{is_superseded, rule_name};
 use super::words::{absence, abstention};
 use crate::terminal::lines::wrap;
 use crate::words::{describe_baseline, odds};
@@ -13,7 +13,7 @@ use detection::dossier::{Dossier, Verification};
 use domain::evidence::matched_rules;
 use domain::technique;
 use domain::{Ballot, Contribution, EventClass, Example, Finding, VerdictSource, Vote};
-use formatting::{field_label, number, time, value, visible};
+use formatting::{field_label, number, plural, time, value, visible};
 use pipeline::explanation::{ExplainedVerdict, ModelExplanation};
 use std::fmt::{self, Write as _};
 
@@ -61,17 +61,18 @@ fn write_heading(
     explained: &[ExplainedVerdict],
 ) -> fmt::Result {
     let technique = finding.technique.as_deref().map_or("no technique".into(), technique::label);
-    let class = finding.name();
-    let entity = visible(&finding.entity.to_string());
-    writeln!(out, "{class} by {entity} ({technique})")?;
+    writeln!(out, "{} ({technique})", visible(&finding.headline()))?;
     let severity = finding.severity.name();
-    let count = number(finding.count);
+    let events = plural(finding.count, "matching event", "matching events");
     let first = time(finding.first_seen);
     let last = time(finding.last_seen);
-    writeln!(out, "  {severity} severity, {count} matching events, {first} to {last}")?;
+    writeln!(out, "  {severity} severity, {events}, {first} to {last}")?;
 
     let matched = matched_rules(explained.iter().map(|item| &item.example));
-    let named = matched.iter().map(|rule| (&rule.hit.title, rule_name(rule)));
+    let named = matched
+        .iter()
+        .filter(|rule| !is_superseded(rule.hit, rule.example))
+        .map(|rule| (&rule.hit.title, rule_name(rule)));
     // Findings stored by older releases lack examples for some rules.
     let titles = finding.rules.counts.keys();
     let others = titles.filter(|title| matched.iter().all(|rule| rule.hit.title != **title));

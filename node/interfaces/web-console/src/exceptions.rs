@@ -271,7 +271,7 @@ fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> 
                 @for record in hidden.iter().take(MAX_LISTED) {
                     li {
                         a href={ "/threats/" (record.id) } {
-                            (record.name()) " · "
+                            (record.display_name()) " · "
                             (visible(&record.entity.to_string()))
                         }
                     }

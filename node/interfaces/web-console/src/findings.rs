@@ -96,7 +96,7 @@ impl Matches {
     /// Returns the names of a finding's IDS signatures, or else the name of its activity.
     pub fn name(&self, record: &ReplicatedFinding) -> String {
         let signatures = self.query.signatures(record, self.snapshot.filings.get(&record.id));
-        signatures.map_or_else(|| record.name().to_owned(), |text| visible(&text))
+        signatures.map_or_else(|| record.display_name().to_owned(), |text| visible(&text))
     }
 }
 
@@ -641,6 +641,7 @@ fn preview_pane(filter: &ListFilter<'_>, matches: &Matches, row: Row<'_>) -> Mar
     let id = first.id.to_string();
     let subject = visible(&first.entity.to_string());
     let name = matches.name(first);
+    let preposition = first.to_finding().entity_role().preposition();
     let can_write = request.can_write(Resource::Threats);
     let actions = TriageAction::available(is_standalone, filter.is_in_view("closed", row));
 
@@ -648,7 +649,7 @@ fn preview_pane(filter: &ListFilter<'_>, matches: &Matches, row: Row<'_>) -> Mar
         aside.panel.pane #peek data-of=(id) aria-labelledby="peek-title" {
             div.body.stack {
                 p.path.mono { (&id[..12]) }
-                h2 #peek-title { (name) " by " (subject) }
+                h2 #peek-title { (name) " " (preposition) " " (subject) }
                 p.tagline {
                     (badge(row.severity()))
                     span.soft { (plural(row.verdicts(), "matching event", "matching events")) }

@@ -249,7 +249,10 @@ fn evidence(run: &RunSummary, findings: Option<&FindingSnapshot>, now: Timestamp
         // The badge is the finding's, because a High finding can belong to a Low incident.
         p {
             (badge(record.effective_severity()))
-            a href={ "/threats/" (id) } { b { (record.name()) ", " (visible(&run.entity)) } } ": "
+            a href={ "/threats/" (id) } {
+                b { (record.display_name()) ", " (visible(&run.entity)) }
+            }
+            ": "
             (plural(record.verdicts(), "matching event", "matching events")) ", last seen "
             (time_tag(record.last_seen, now))
         }

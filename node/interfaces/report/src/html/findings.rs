@@ -112,7 +112,7 @@ fn finding_details(report: &RunReport, finding: &Finding, open: bool) -> Markup 
         details.finding id=(anchor(finding.id)) data-severity=(key) open[open] {
             summary {
                 (badge(finding.severity))
-                span.what { (finding.name()) }
+                span.what { (finding.display_name()) }
                 span.who { (visible(&finding.entity.to_string())) }
                 span.count { (plural(finding.count, "event", "events")) }
                 span.score {
@@ -410,7 +410,7 @@ fn compact_row(finding: &Finding) -> Markup {
     html! {
         tr id=(anchor(finding.id)) data-severity=(severity_key(finding.severity)) {
             td data-n=(finding.severity.id()) { (finding.severity.name()) }
-            td { (finding.name()) }
+            td { (finding.display_name()) }
             td { (visible(&truncate(&finding.entity.to_string(), 64))) }
             td.r data-n=(finding.count) { (number(finding.count)) }
             td.r data-n=(format!("{:.3}", finding.score)) { (format!("{:.2}", finding.score)) }

@@ -239,7 +239,7 @@ fn card(
                     a.finding-link href=(format!("#{}", anchor(finding.id))) {
                         // A finding covers one hour, so the time distinguishes findings of the same
                         // class and host.
-                        (finding.name()) " by " (visible(&finding.entity.to_string())) ", "
+                        (visible(&finding.headline())) ", "
                         (time(finding.first_seen))
                     }
                     " "

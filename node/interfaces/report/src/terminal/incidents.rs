@@ -3,20 +3,19 @@
 use super::lines::{TextPage, shorten};
 use super::{TerminalStyle, time_json};
 use crate::RunReport;
-use crate::evidence::{rule_name, rules_json};
-use crate::timeline::{TimelineStep, steps};
+use crate::evidence::{is_superseded, rule_name, rules_json};
+use crate::timeline::{TimelineStep, highlights, steps};
 use detection::features::first_seen::facts::FirstSeen;
 use domain::evidence::matched_rules;
 use domain::{Example, Incident, Severity};
 use formatting::{number, plural, span, visible};
 use serde_json::{Value, json};
-use std::cmp::Reverse;
 
 /// Maximum finding IDs listed per incident, for use with `explain` or `label`.
 const MAX_FINDING_IDS: usize = 5;
 
 /// Maximum timeline steps shown. The HTML report has all of them.
-const MAX_STEPS: usize = 8;
+const MAX_STEPS: usize = 10;
 
 /// Maximum values shown in one line of those that were seen for the first time. JSON has all.
 const MAX_FACTS: usize = 12;
@@ -94,7 +93,6 @@ fn show_incident(page: &mut TextPage, incident: &Incident) {
     page.field("time", &when);
 
     let mut details = vec![
-        incident.class.title().to_owned(),
         plural(incident.count, "matching event", "matching events"),
         plural(incident.findings.len() as u64, "finding", "findings"),
     ];
@@ -111,32 +109,32 @@ fn show_incident(page: &mut TextPage, incident: &Incident) {
     }
 }
 
-/// Shows what was new, the most severe steps in order of time, and every other rule that matched.
+/// Shows what was new, the main steps in order of time, and every other rule that matched.
 fn show_timeline(page: &mut TextPage, examples: &[Example]) {
     for phrase in FirstSeen::of(examples).phrases(MAX_FACTS) {
         page.field("new", &visible(&phrase));
     }
 
     let steps = steps(examples.iter());
-    let mut most_severe: Vec<&TimelineStep<'_>> = steps.iter().collect();
-    most_severe.sort_by_key(|step| (Reverse(step.severity), step.time));
-    most_severe.truncate(MAX_STEPS);
-    most_severe.sort_by_key(|step| step.time);
-    for (index, step) in most_severe.iter().enumerate() {
+    let shown = highlights(&steps, MAX_STEPS);
+    for (index, step) in shown.iter().enumerate() {
         let summary = shorten(&visible(step.summary), MAX_STEP_CHARS);
         let rule = step.rule.map_or(String::new(), |rule| format!("{}: ", visible(rule)));
         let name = if index == 0 { "timeline" } else { "" };
         page.field(name, &format!("{} {rule}{summary}", formatting::time(step.time)));
     }
+    if shown.len() < steps.len() {
+        let counts = format!("{} of {} steps", shown.len(), steps.len());
+        page.field("", &format!("({counts}; `watchfire incidents timeline` has every match)"));
+    }
 
     let mut rules = matched_rules(examples);
     // Informational rules only feed correlations, and a single rule adds little to the title.
     rules.retain(|rule| rule.hit.severity >= Severity::Low);
+    rules.retain(|rule| !is_superseded(rule.hit, rule.example));
     if rules.len() > 1 {
-        rules.retain(|rule| {
-            most_severe.iter().all(|step| step.rule != Some(rule.hit.title.as_str()))
-        });
-        let name = if most_severe.is_empty() { "rules" } else { "also" };
+        rules.retain(|rule| shown.iter().all(|step| step.rule != Some(rule.hit.title.as_str())));
+        let name = if shown.is_empty() { "rules" } else { "also" };
         if !rules.is_empty() {
             page.field(name, &rules.iter().map(rule_name).collect::<Vec<_>>().join(" · "));
         }
@@ -172,4 +170,84 @@ pub fn with_timeline_json<'a>(
 
 pub fn incident_json(incident: &Incident) -> Value {
     json!(pipeline::findings::incident_view::IncidentSummary::from(incident))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::event::Position;
+    use domain::explanation::Replay;
+    use domain::verdict::Absence;
+    use domain::{
+        Ballot, DetectorKind, EventClass, RuleHit, Timestamp, Verdict, VerdictSource, Vote,
+    };
+    use std::collections::BTreeMap;
+
+    fn example(second: i64, technique: &str, titles: &[&str]) -> Example {
+        let hit = |&title: &&str| RuleHit {
+            id: title.into(),
+            title: title.into(),
+            severity: Severity::Medium,
+            technique: Some(technique.into()),
+            fields: Vec::new(),
+            correlation: false,
+        };
+        let ballot = Ballot::Missing(Absence::Learning);
+        let verdict = Verdict {
+            event: 0,
+            flagged: true,
+            score: 0.0,
+            severity: Severity::Medium,
+            source: VerdictSource::Rules,
+            votes: [Vote { detector: DetectorKind::Forest, ballot }; 3],
+            rules: titles.iter().map(hit).collect(),
+            bundle: 0,
+            inputs: 0,
+        };
+
+        Example {
+            time: Timestamp::from_micros(second * 1_000_000),
+            class: EventClass::Authentication,
+            source: "auth.log".into(),
+            position: Position::default(),
+            raw: String::new(),
+            summary: "event".into(),
+            verdict,
+            contributions: Vec::new(),
+            replay: Replay::default(),
+            context: BTreeMap::new(),
+        }
+    }
+
+    fn timeline(examples: &[Example]) -> String {
+        let style = TerminalStyle { colour: false, width: 200 };
+        let mut page = TextPage::new(&style);
+        show_timeline(&mut page, examples);
+        page.finish()
+    }
+
+    #[test]
+    fn long_timeline_shows_each_technique_and_its_end() {
+        let scan = |second| example(second, "T1046", &[&format!("Scan {second}")]);
+        let mut examples: Vec<Example> = (0..20).map(scan).collect();
+        examples.extend([example(20, "T1021", &["Outbound RDP"]), scan(21)]);
+
+        let text = timeline(&examples);
+
+        for part in ["Outbound RDP: event", "Scan 21: event", "10 of 22 steps"] {
+            assert!(text.contains(part), "{part}: {text}");
+        }
+    }
+
+    #[test]
+    fn attack_is_called_slow_only_if_no_fast_rule_matched() {
+        let fast = "Successful logon after brute force";
+        let slow = "Successful logon after slow brute force";
+        let text =
+            |titles| timeline(&[example(0, "T1046", &["Scan"]), example(1, "T1110", titles)]);
+
+        let both = [fast, slow];
+        assert!(!text(&both).contains(slow));
+        assert!(text(&both[1..]).contains(slow));
+    }
 }

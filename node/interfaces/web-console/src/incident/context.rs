@@ -314,7 +314,7 @@ fn finding_row(case: &Case<'_>, record: &ReplicatedFinding, is_closed: bool) -> 
         tr {
             td.c-sev { (severity_tag(record.effective_severity())) }
             th.c-what scope="row" {
-                a.name href=(finding_url(record.id)) { (record.name()) } " "
+                a.name href=(finding_url(record.id)) { (record.display_name()) } " "
                 span.soft.mono { (short_id(record.id)) }
             }
 

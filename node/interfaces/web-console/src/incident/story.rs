@@ -107,7 +107,7 @@ pub(super) fn explanation(
             p.what.mono { (visible(&example.summary)) }
 
             p.note {
-                (time(example.time)) " · " (finding.name()) ", "
+                (time(example.time)) " · " (finding.display_name()) ", "
                 (visible(&finding.entity.to_string()))
                 @if !row.is_empty() { ": " (volume(&row)) }
                 @if case.can_search {
@@ -202,7 +202,7 @@ pub(super) fn summary(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
                     (time_tag(start(findings).unwrap_or_default(), case.now))
                     (severity_tag(severity))
                     p {
-                        b { (class.title()) } " "
+                        b { (class.display_title()) } " "
                         span.soft {
                             (short_list(findings.iter().map(|finding| finding.entity.to_string())))
                             ": " (volume(findings))

@@ -137,7 +137,7 @@ fn splitting(case: &Case<'_>) -> Markup {
                 label {
                     input type="checkbox" name="finding" value=(finding.id);
                     span {
-                        b { (finding.name()) } br;
+                        b { (finding.display_name()) } br;
                         span.soft {
                             (visible(&finding.entity.to_string())) ", "
                             (time_tag(finding.first_seen, case.now))
