@@ -6,15 +6,16 @@ use crate::os::tempdir;
 use crate::os::thread::sleep;
 use crate::support::cluster::Cluster;
 use crate::support::command::watchfire;
-use crate::support::http::{metrics, value};
+use crate::support::http::metrics;
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
 use crate::support::scenarios::archive::assert_records;
 use crate::support::scenarios::send::{EVENTS, log, scored_events};
-use crate::support::wait::until;
+use crate::support::wait::WAIT_TIMEOUT;
 use serde_json::Value;
 use std::fs;
 use std::time::Duration;
+use tokio::time::Instant;
 
 /// Sends a log to `eu-1` and kills another node after `after` milliseconds, along with the sender
 /// if `after` is even. The surviving nodes must hold every acknowledged event.
@@ -70,7 +71,24 @@ fn region_durability_survives_node_loss() {
     send_with_kill(Layout::one_region(3), "region", 451);
 }
 
-/// The owner takes the log as a stream, and another node takes it in appends.
+/// Returns lines that make a node refuse to preview a log, which is then streamed from its start.
+fn unreadable_lines() -> String {
+    "{broken\n".repeat(300)
+}
+
+/// Waits without pausing, because a whole stream takes only milliseconds of simulated time.
+fn wait_for_first_part(cluster: &Cluster) {
+    let has_part = |line: &str| {
+        let events = line.rsplit(' ').next().and_then(|count| count.parse::<f64>().ok());
+        line.starts_with("watchfire_ingest_analyzed_total") && events > Some(1_000.0)
+    };
+    let since = Instant::now();
+    while !metrics(cluster.port, &cluster.auth).lines().any(has_part) {
+        assert!(since.elapsed() < WAIT_TIMEOUT, "no part was acknowledged");
+    }
+}
+
+/// The log is sent as a stream, resumed with a preview, and repeated through another node.
 #[test]
 fn streamed_log_resumes_and_counts_each_event_once() {
     let cluster = Cluster::start();
@@ -78,7 +96,7 @@ fn streamed_log_resumes_and_counts_each_event_once() {
     let text = log(0);
     let send = |lines: usize, options: &str| {
         let content: String = text.split_inclusive('\n').take(lines).collect();
-        fs::write(cluster.dir().join("auth.log"), content).unwrap();
+        fs::write(cluster.dir().join("auth.log"), unreadable_lines() + &content).unwrap();
         let result =
             cluster.json(&format!("send auth.log --year 2026 --site eu --output json {options}"));
         ["events", "earlier", "judged"].map(|name| result["auth.log"][name].as_u64().unwrap())
@@ -92,18 +110,20 @@ fn streamed_log_resumes_and_counts_each_event_once() {
 #[test]
 fn streamed_log_survives_the_crash_of_its_node() {
     let cluster = Cluster::start();
+    cluster.settle();
     let dir = cluster.dir();
-    fs::write(dir.join("auth.log"), log(0)).unwrap();
+    fs::write(dir.join("auth.log"), unreadable_lines() + &log(0)).unwrap();
     let mut command = watchfire(dir);
     command.args("send auth.log --source gate --to eu-1 --year 2026 --output json".split(' '));
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let sender = command.spawn().unwrap();
 
-    until("the first events are analyzed", || {
-        let analyzed = value(&metrics(cluster.port, &cluster.auth), "watchfire_events_total");
-        analyzed.filter(|events| *events > 0.0)
-    });
-    cluster.nodes.restart("eu-1");
+    wait_for_first_part(&cluster);
+    cluster.nodes.kill("eu-1");
+    let stored = scored_events(dir, &["eu-1"], |source| source == "gate");
+    assert!((1..EVENTS).contains(&stored), "the kill missed the stream: {stored} events");
+
+    cluster.nodes.start("eu-1");
     let output = sender.wait_with_output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 
@@ -115,7 +135,7 @@ fn streamed_log_survives_the_crash_of_its_node() {
     assert_eq!(scored_events(dir, &names, |source| source == "gate"), EVENTS);
 }
 
-/// Both logs are long enough for previews, so the node decodes them for the sender.
+/// The node checks the order of both logs, and decodes them for the sender.
 #[test]
 fn interleaved_logs_are_analyzed_and_archived_once() {
     let cluster = Cluster::start_in(Layout::one_region(3), |_| {});

@@ -8,12 +8,13 @@
 //! A *position* is the saved offset up to which the cluster has acknowledged a log.
 
 use super::retained_text::RetainedText;
-use super::sorting::{Probe, SortedPass, UnpackedInput};
+use super::sorting::{Probe, SortedPass, SortingReader, UnpackedInput};
 use super::{Error, ShipOutcome, ShipperContext, run_blocking};
 use crate::adapters::positions::{LogPosition, PinnedPath, is_growing};
 use crate::adapters::spool;
 use admin::SourceProgress;
 use datapath::client::{IngestClient, LogBuffer, SendProgress};
+use flow_control::reorder::OrderVerdict;
 use host::follow::{POLL_INTERVAL, Step};
 use host::{ByteSource, Follower, InputLocation, Packing, Segment};
 use platform::task::JoinHandle;
@@ -262,7 +263,12 @@ impl Feed {
 
     /// Starts a sorted pass if this is a file that is out of order. The buffers of all files may
     /// take `limit` more bytes; returns how many this one takes.
-    pub async fn sort(&mut self, ctx: &mut ShipperContext, limit: usize) -> Result<usize, Error> {
+    pub async fn sort(
+        &mut self,
+        ctx: &mut ShipperContext,
+        client: &mut IngestClient<'_>,
+        limit: usize,
+    ) -> Result<usize, Error> {
         let (Some(file), Some(current)) = (&self.file, &mut self.current) else { return Ok(0) };
 
         // The cluster recognizes resent records only in the order in which they were first sent. If
@@ -273,11 +279,19 @@ impl Feed {
         }
 
         let options = &ctx.config.options;
-        let (probe, buffered) =
-            SortedPass::probe(file, &current.position, options, limit, &ctx.text_budget).await?;
+        let opened = SortingReader::open(file, &current.position, options, limit, &ctx.text_budget);
+        let Some(mut reader) = opened.await? else { return Ok(0) };
+        // An interrupted pass must be finished, whatever a node makes of the file.
+        let verdict = if is_resumed {
+            OrderVerdict::MayNeedSorting
+        } else {
+            reader.ask_node(client, &mut current.log).await?
+        };
+
+        let (probe, buffered) = reader.probe(file, &current.position.source, verdict).await?;
         match probe {
             Probe::Unsorted(pass) => {
-                current.position.sorting = Some(pass.plan);
+                current.position.sorting = Some(pass.plan());
                 current.save_position(ctx)?;
                 self.sorting = Some(pass);
             }

@@ -399,7 +399,7 @@ impl LogShipper {
         stop: &mut watch::Receiver<bool>,
         on_progress: &mut impl FnMut(ShipProgress<'_>),
     ) -> Result<bool, Error> {
-        self.open().await;
+        self.open(client).await;
         tokio::select! {
             filled = self.fill() => filled?,
             _ = stop.changed() => return Ok(true),
@@ -479,7 +479,7 @@ impl LogShipper {
     }
 
     /// Opens as many of the waiting inputs as can be merged.
-    async fn open(&mut self) {
+    async fn open(&mut self, client: &mut IngestClient<'_>) {
         let max_open = if self.ctx.config.sequential { 1 } else { MAX_MERGED_INPUTS };
         let mut buffered: usize = self.open.iter().map(Feed::sort_buffer_bytes).sum();
         while self.open.len() < max_open
@@ -492,7 +492,7 @@ impl LogShipper {
                 };
                 if self.ctx.has_parsers {
                     let limit = MAX_REORDER_BYTES.saturating_sub(buffered);
-                    buffered += feed.sort(&mut self.ctx, limit).await?;
+                    buffered += feed.sort(&mut self.ctx, client, limit).await?;
                 }
                 Ok::<_, Error>(Some(feed))
             };

@@ -36,10 +36,9 @@ impl RetainedText {
 
     /// Appends a chunk. If it does not fit, all text is released, because unpacking cannot resume
     /// in the middle of a file.
-    pub fn with(mut self, mut bytes: Vec<u8>) -> Option<Self> {
+    pub fn with(mut self, bytes: Vec<u8>) -> Option<Self> {
         let length = u32::try_from(bytes.len()).ok()?;
         let memory = Arc::clone(&self.budget.0).try_acquire_many_owned(length).ok()?;
-        bytes.shrink_to_fit();
         self.chunks.push_back(Chunk { bytes, _memory: memory });
         Some(self)
     }

@@ -11,21 +11,22 @@ use super::Error;
 use super::adapters::positions::{LogPosition, PinnedPath, SortPlan, is_growing};
 use super::retained_text::{RetainedText, TextBudget};
 use super::run_blocking;
-use datapath::client::{self, LogBuffer};
+use datapath::client::{self, IngestClient, LogBuffer, OrderProbe};
 use datapath::limits::MAX_RECORD_BYTES;
-use datapath::message::AnalyzedRange;
+use datapath::message::{AnalyzedRange, LogEnd};
 use datapath::sorted::stream_name;
 use domain::{EventBatch, SourceId};
+use flow_control::reorder::OrderVerdict;
 use host::file_range::length;
 use host::{ByteSource, InputLocation, Packing};
 use parsers::{Decoder, DecoderOptions};
 use pipeline::inputs::{ReverseStep, Sorter};
+use std::collections::VecDeque;
 use std::path::Path;
 
 /// The first pass over a file that is out of order.
 pub(super) struct SortedPass {
     pub buffer: LogBuffer,
-    pub plan: SortPlan,
     reader: SortingReader,
     events: u64,
 }
@@ -43,66 +44,32 @@ pub(super) struct UnpackedInput {
     pub rest: ByteSource,
 }
 
-struct SortingReader {
+/// The result of one read.
+struct Chunk {
+    bytes: Vec<u8>,
+    end: Option<LogEnd>,
+}
+
+/// A reader of a file's events in time order.
+pub(super) struct SortingReader {
+    plan: SortPlan,
     /// `None` while a blocking read owns it.
     input: Option<ByteSource>,
+    /// The chunks that only a node has seen. Its memory for previews limits them.
+    undecoded: VecDeque<Chunk>,
     has_ended: bool,
     /// `None` if the file will be read again.
     text: Option<RetainedText>,
     /// The bytes left of the planned length. A compressed file is read to its end.
     remaining: u64,
-    /// Whether an unterminated last line is a record, because the file is not growing.
-    is_whole: bool,
     options: DecoderOptions,
     decoder: Decoder,
     sorter: Sorter,
 }
 
 impl SortedPass {
-    /// Reads ahead from `position`, buffering at most `limit` bytes. Also returns the bytes that
-    /// `detect` would hold for the file at this point.
-    pub async fn probe(
-        file: &PinnedPath,
-        position: &LogPosition,
-        options: &DecoderOptions,
-        limit: usize,
-        budget: &TextBudget,
-    ) -> Result<(Probe, usize), Error> {
-        let path = &file.path;
-        let location = InputLocation::File(path.to_owned());
-        let start = position.at.offset;
-        let Some(length) = length(path)? else { return Ok((Probe::InOrder(None), 0)) };
-        let is_growing = is_growing(&location);
-        let input = run_blocking(move || {
-            let mut input = ByteSource::open(&location)?;
-            input.skip(start)?;
-            Ok(input)
-        })
-        .await?;
-
-        // A compressed file is taken as complete, even if it seems to be growing.
-        let is_whole = !is_growing || !matches!(input.packing(), Packing::Plain | Packing::Utf16);
-        // An interrupted pass is repeated exactly, even if the file has grown since.
-        let interrupted = position.sorting.filter(|plan| plan.start == start);
-        let plan = interrupted.unwrap_or(SortPlan { start, length, limit, is_whole });
-
-        let mut reader = SortingReader::new(path, input, position, plan, options, budget);
-        let first = reader.next_batch().await?.filter(|_| reader.sorter.is_reordering());
-        // Another file's records must not be sent under this one's source name.
-        if !file.has_same_file() {
-            return Err(Error::Rotated);
-        }
-
-        let buffered = reader.sorter.buffered_bytes();
-        // There is no pass if the file is in order, or if the stream's name would be too long.
-        let Some((first, stream)) = first.zip(stream_name(&position.source, &plan.to_string()))
-        else {
-            return Ok((Probe::InOrder(reader.take_unpacked()), buffered));
-        };
-
-        let mut pass = Self { buffer: LogBuffer::sorted(stream, options), plan, reader, events: 0 };
-        pass.push(first)?;
-        Ok((Probe::Unsorted(Box::new(pass)), buffered))
+    pub const fn plan(&self) -> SortPlan {
+        self.reader.plan
     }
 
     fn push(&mut self, batch: EventBatch) -> Result<(), Error> {
@@ -132,13 +99,90 @@ impl SortedPass {
 
     /// Returns the range of the log `source` that has been read so far.
     pub fn range(&self, source: &str) -> AnalyzedRange {
-        let start = self.plan.start;
+        let start = self.plan().start;
         let end = self.reader.decoder.checkpoint().offset;
         AnalyzedRange { source: source.into(), start, end, events: self.events }
     }
 }
 
 impl SortingReader {
+    /// Opens a file at `position`, with a sort buffer of `limit` bytes. Returns `None` for a pipe.
+    pub async fn open(
+        file: &PinnedPath,
+        position: &LogPosition,
+        options: &DecoderOptions,
+        limit: usize,
+        budget: &TextBudget,
+    ) -> Result<Option<Self>, Error> {
+        let path = &file.path;
+        let location = InputLocation::File(path.to_owned());
+        let start = position.at.offset;
+        let Some(length) = length(path)? else { return Ok(None) };
+        let is_growing = is_growing(&location);
+        let input = run_blocking(move || {
+            let mut input = ByteSource::open(&location)?;
+            input.skip(start)?;
+            Ok(input)
+        })
+        .await?;
+
+        // A compressed file is taken as complete, even if it seems to be growing.
+        let is_whole = !is_growing || !matches!(input.packing(), Packing::Plain | Packing::Utf16);
+        // An interrupted pass is repeated exactly, even if the file has grown since.
+        let interrupted = position.sorting.filter(|plan| plan.start == start);
+        let plan = interrupted.unwrap_or(SortPlan { start, length, limit, is_whole });
+
+        Ok(Some(Self::new(path, input, position, plan, options, budget)))
+    }
+
+    /// Has a node check the order, which spares a file that is in order from being parsed here.
+    pub async fn ask_node(
+        &mut self,
+        client: &mut IngestClient<'_>,
+        log: &mut LogBuffer,
+    ) -> Result<OrderVerdict, Error> {
+        let mut probe = OrderProbe::new(log, self.plan.limit);
+        while let Some(chunk) = self.read_chunk().await? {
+            let chunk = self.undecoded.push_back_mut(chunk);
+            if let Some(verdict) = probe.push(client, &chunk.bytes, chunk.end).await {
+                return Ok(verdict);
+            }
+        }
+        Ok(OrderVerdict::MayNeedSorting)
+    }
+
+    /// Decides whether the log `source` needs a sorted pass, by parsing its start unless `verdict`
+    /// settles that. Also returns the bytes that `detect` would hold for the file at this point.
+    pub async fn probe(
+        mut self,
+        file: &PinnedPath,
+        source: &str,
+        verdict: OrderVerdict,
+    ) -> Result<(Probe, usize), Error> {
+        let mut first = None;
+        let buffered = match verdict {
+            OrderVerdict::InOrder { buffered_bytes } => buffered_bytes,
+            OrderVerdict::MayNeedSorting => {
+                first = self.next_batch().await?.filter(|_| self.sorter.is_reordering());
+                self.sorter.buffered_bytes()
+            }
+        };
+        // Another file's records must not be sent under this one's source name.
+        if !file.has_same_file() {
+            return Err(Error::Rotated);
+        }
+
+        // There is no pass if the file is in order, or if the stream's name would be too long.
+        let Some((first, stream)) = first.zip(stream_name(source, &self.plan.to_string())) else {
+            return Ok((Probe::InOrder(self.take_unpacked()), buffered));
+        };
+
+        let buffer = LogBuffer::sorted(stream, &self.options);
+        let mut pass = SortedPass { buffer, reader: self, events: 0 };
+        pass.push(first)?;
+        Ok((Probe::Unsorted(Box::new(pass)), buffered))
+    }
+
     fn new(
         path: &Path,
         input: ByteSource,
@@ -161,11 +205,12 @@ impl SortingReader {
         let is_plain = input.packing() == Packing::Plain;
         let remaining = if is_plain { plan.length.saturating_sub(plan.start) } else { u64::MAX };
         Self {
+            plan,
             input: Some(input),
+            undecoded: VecDeque::new(),
             has_ended: false,
             text: (!is_plain).then(|| RetainedText::new(budget.clone())),
             remaining,
-            is_whole: plan.is_whole,
             options,
             decoder,
             sorter,
@@ -197,29 +242,41 @@ impl SortingReader {
                 }
             }
 
-            let Some(mut input) = self.input.take() else { return Ok(None) };
-            let (mut bytes, read, input) = run_blocking(move || {
-                let mut bytes = Vec::new();
-                let read = input.read_chunk(&mut bytes);
-                Ok((bytes, read, input))
-            })
-            .await?;
-            self.input = Some(input);
-            bytes.truncate(usize::try_from(self.remaining).unwrap_or(usize::MAX));
-            self.remaining -= bytes.len() as u64;
+            let chunk = match self.undecoded.pop_front() {
+                Some(chunk) => Some(chunk),
+                None => self.read_chunk().await?,
+            };
+            let Some(Chunk { bytes, end }) = chunk else { return Ok(None) };
             self.decoder.push(&bytes);
-
-            self.has_ended = bytes.is_empty();
-            match read {
-                Ok(_) if !self.has_ended => {
-                    self.text = self.text.take().and_then(|text| text.with(bytes))
-                }
-                Ok(_) if self.is_whole => self.decoder.finish(),
-                // The second pass reports the incomplete line, or meets the error again.
-                Ok(_) => {}
-                Err(_) => self.text = None,
+            self.has_ended = end.is_some();
+            if end == Some(LogEnd::Whole) {
+                self.decoder.finish();
             }
         }
+    }
+
+    /// Reads and retains the next bytes. Returns `None` if an earlier read was cancelled.
+    async fn read_chunk(&mut self) -> Result<Option<Chunk>, Error> {
+        let Some(mut input) = self.input.take() else { return Ok(None) };
+        let (mut bytes, read, input) = run_blocking(move || {
+            let mut bytes = Vec::new();
+            let read = input.read_chunk(&mut bytes);
+            Ok((bytes, read, input))
+        })
+        .await?;
+        self.input = Some(input);
+        bytes.truncate(usize::try_from(self.remaining).unwrap_or(usize::MAX));
+        self.remaining -= bytes.len() as u64;
+
+        if read.is_err() {
+            self.text = None;
+        } else if !bytes.is_empty() {
+            self.text = self.text.take().and_then(|text| text.with(bytes.clone()));
+        }
+
+        // The second pass reports an incomplete line, or meets the error again.
+        let end = if read.is_ok() && self.plan.is_whole { LogEnd::Whole } else { LogEnd::Growing };
+        Ok(Some(Chunk { end: bytes.is_empty().then_some(end), bytes }))
     }
 }
 
@@ -229,6 +286,14 @@ mod tests {
     use crate::adapters::positions::PositionStore;
     use flate2::write::GzEncoder;
     use std::io::Write as _;
+
+    async fn probe(file: &PinnedPath, position: &LogPosition) -> Result<Probe, Error> {
+        let options = DecoderOptions::default();
+        let budget = TextBudget::default();
+        let reader = SortingReader::open(file, position, &options, 1 << 20, &budget).await?;
+        let (probe, _) = reader.unwrap().probe(file, "log", OrderVerdict::MayNeedSorting).await?;
+        Ok(probe)
+    }
 
     /// Returns the text that the second pass gets for a compressed log, without its last `cut`
     /// bytes, unless that pass has to read the file again.
@@ -241,11 +306,9 @@ mod tests {
 
         let path = file.path();
         let position = PositionStore::load(path.join("none")).for_file(path, path, None).unwrap();
-        let options = DecoderOptions::default();
-        let budget = TextBudget::default();
         let pinned = PinnedPath::new(&InputLocation::File(path.into())).unwrap();
-        let probed = SortedPass::probe(&pinned, &position, &options, 1 << 20, &budget).await;
-        let mut input = match probed.unwrap().0 {
+        let probed = probe(&pinned, &position).await;
+        let mut input = match probed.unwrap() {
             Probe::InOrder(input) => input?,
             Probe::Unsorted(mut pass) => {
                 while pass.reader.next_batch().await.unwrap().is_some() {}
@@ -281,9 +344,7 @@ mod tests {
 
         std::fs::rename(&path, dir.path().join("auth.log.1")).unwrap();
         std::fs::write(&path, log(|n| n + 12_000)).unwrap();
-        let options = DecoderOptions::default();
-        let budget = TextBudget::default();
-        let probed = SortedPass::probe(&pinned, &position, &options, 1 << 20, &budget).await;
+        let probed = probe(&pinned, &position).await;
         assert!(matches!(probed, Err(Error::Rotated)));
     }
 

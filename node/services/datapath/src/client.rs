@@ -11,10 +11,12 @@
 mod buffer;
 mod multi_source;
 mod previewing;
+mod probing;
 mod streaming;
 
 pub(crate) use buffer::decoder;
 pub use buffer::{LogBuffer, SendProgress};
+pub use probing::OrderProbe;
 
 use crate::lane::call_encoded;
 use crate::limits::{MAX_CONCURRENT_APPENDS, RETRY_DELAY};
@@ -119,6 +121,8 @@ pub struct IngestClient<'a> {
     /// The last reason for a retry.
     reason: String,
     fallback: Fallback,
+    /// Set from a failed probe to the next acknowledgement, so that only one file waits in vain.
+    is_probing_paused: bool,
 }
 
 impl<'a> IngestClient<'a> {
@@ -139,6 +143,7 @@ impl<'a> IngestClient<'a> {
             deadline: None,
             reason: "no node has responded yet".into(),
             fallback: Fallback::default(),
+            is_probing_paused: false,
         }
     }
 
@@ -279,6 +284,7 @@ impl<'a> IngestClient<'a> {
             outcome.retry_reason = Some(reason);
         }
 
+        self.is_probing_paused &= outcome.advanced.is_empty();
         if failed {
             self.nodes.rotate_left(1);
         }

@@ -29,6 +29,10 @@ impl IngestClient<'_> {
 
     async fn preview(&self, log: &mut LogBuffer, now: Timestamp) -> AppendResult {
         let bytes = log.preview_bytes();
+        if log.replay_probe(&bytes) {
+            return AppendResult::Prepared;
+        }
+
         let request = log.preview_chunk(now).map(DataRequest::Preview);
         let Some(Ok(body)) = request.map(|request| encode(&request, &bytes)) else {
             log.stop_preview();

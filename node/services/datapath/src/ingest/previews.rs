@@ -15,6 +15,7 @@ use crate::limits::{MAX_PREVIEW_BYTES, MAX_PREVIEWS, PREVIEW_IDLE_TIMEOUT};
 use crate::message::{DataResponse, PreviewChunk, PreviewOutline, PreviewPosition, SourceSection};
 use decoding::{HeldBatch, PreviewDecoder};
 use domain::{Text, lock};
+use flow_control::reorder::OrderCheck;
 use parsers::{Parsers, RecordNotes};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -99,6 +100,17 @@ impl Previews {
                 let decoder = PreviewDecoder::new(options, at.as_deref(), utc_offset_seconds);
                 (self.start(key, parsers)?, Box::new(decoder))
             }
+            PreviewPosition::Probe { at, sort_limit } => {
+                // This log's turn may be far off, so leave room for those that are being appended.
+                // A probe that goes on after this chunk may take another quarter.
+                let divisor = if end.is_some() { 4 } else { 2 };
+                if self.memory.available_permits() < MAX_PREVIEW_BYTES / divisor {
+                    return None;
+                }
+                let mut decoder = PreviewDecoder::new(options, at.as_deref(), utc_offset_seconds);
+                decoder.order = Some(OrderCheck::new(parsers::weight, sort_limit));
+                (self.start(key, parsers)?, Box::new(decoder))
+            }
             PreviewPosition::Continue { preview, offset } => {
                 let mut decoder = self.take_decoder(key, preview, offset)?;
                 decoder.adopt_reference_date(&options);
@@ -119,12 +131,17 @@ impl Previews {
         }
 
         let last_start = batches.iter().nth_back(1).map_or(start, |batch| batch.end.clone());
-        let outlines = batches.iter().map(HeldBatch::outline).collect();
+        let outline = PreviewOutline {
+            preview: id,
+            batches: batches.iter().map(HeldBatch::outline).collect(),
+            last_start: last_start.into(),
+            order: decoder.check_order(&batches, end),
+        };
         self.update(key, id, |preview| {
             preview.batches.extend(batches);
             preview.has_ended = end.is_some();
             preview.decoder = end.is_none().then_some(decoder);
-            Some(PreviewOutline { preview: id, batches: outlines, last_start: last_start.into() })
+            Some(outline)
         })
     }
 

@@ -2,6 +2,7 @@
 
 use super::{LogEnd, SourceSection, StreamOptions};
 use domain::{Text, Timestamp};
+use flow_control::reorder::OrderVerdict;
 use parsers::Checkpoint;
 use pipeline::recognition::UntypedCounts;
 use serde::{Deserialize, Serialize};
@@ -25,7 +26,15 @@ pub struct PreviewChunk {
 #[derive(Debug, Serialize, Deserialize)]
 pub enum PreviewPosition {
     Start(Option<Box<Checkpoint>>),
-    Continue { preview: u64, offset: u64 },
+    Continue {
+        preview: u64,
+        offset: u64,
+    },
+    /// Like `Start`, but also checks the order, as a sorter with this many bytes would.
+    Probe {
+        at: Option<Box<Checkpoint>>,
+        sort_limit: usize,
+    },
 }
 
 /// The response to a [`PreviewChunk`]. It acknowledges nothing.
@@ -36,6 +45,8 @@ pub struct PreviewOutline {
     pub batches: Vec<BatchOutline>,
     /// The position before the last of them, from which the sender's decoder can take over.
     pub last_start: Box<Checkpoint>,
+    /// The result of a probe, once it is known.
+    pub order: Option<OrderVerdict>,
 }
 
 /// The facts that a sender needs to merge a batch with those of other logs.

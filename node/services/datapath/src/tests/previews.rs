@@ -2,17 +2,20 @@
 
 use super::streams::{SITE, call, call_once, long_lines, operator, options, three_nodes};
 use super::*;
-use crate::client::{IngestClient, LogBuffer};
+use crate::client::{IngestClient, LogBuffer, OrderProbe};
 use crate::message::{
-    DataRequest, DataResponse, MixedSection, PreviewChunk, PreviewPosition, SectionForm,
+    DataRequest, DataResponse, LogEnd, MixedSection, PreviewChunk, PreviewPosition, SectionForm,
     SiteChoice, SourceSection,
 };
+use flow_control::reorder::OrderVerdict;
 
 /// The way in which a test reads its logs.
 #[derive(Clone, Copy, PartialEq)]
 enum Mode {
     DecodedBySender,
     File,
+    /// A file whose order the node checks first.
+    Probed,
     /// The input is idle after each read, and its last line may still grow.
     Followed,
 }
@@ -58,12 +61,18 @@ impl<'a> Sender<'a> {
             if mode != Mode::DecodedBySender {
                 log.allow_previews();
             }
-            if mode == Mode::File {
+            if matches!(mode, Mode::File | Mode::Probed) {
                 log.allow_streaming();
             }
             inputs.push(Input { log, unread: text.chunks(100_003) });
         }
         Self { client, inputs, mode, previewed: 0 }
+    }
+
+    /// Has the node check the order of `text`, as the content of the log with this index.
+    async fn probe(&mut self, index: usize, text: &[u8]) -> OrderVerdict {
+        let mut probe = OrderProbe::new(&mut self.inputs[index].log, 8 << 20);
+        probe.push(&mut self.client, text, Some(LogEnd::Whole)).await.unwrap()
     }
 
     async fn send_round(&mut self) {
@@ -112,6 +121,11 @@ async fn send(texts: &[&[u8]], mode: Mode) -> Outcome {
     let nodes = [cluster.start(1).await, cluster.start(2).await, cluster.start(3).await];
     let transport = operator(&cluster, "me");
     let mut sender = Sender::new(&transport, texts, mode);
+    if mode == Mode::Probed {
+        for (index, text) in texts.iter().enumerate() {
+            assert!(matches!(sender.probe(index, text).await, OrderVerdict::InOrder { .. }));
+        }
+    }
     sender.finish().await;
     for node in nodes {
         node.kill().await;
@@ -127,9 +141,9 @@ async fn send(texts: &[&[u8]], mode: Mode) -> Outcome {
 }
 
 /// Sends files with and without previews, and returns the outcome with them.
-async fn compare(texts: &[&[u8]]) -> Outcome {
+async fn compare(texts: &[&[u8]], mode: Mode) -> Outcome {
     let expected = send(texts, Mode::DecodedBySender).await;
-    let actual = send(texts, Mode::File).await;
+    let actual = send(texts, mode).await;
     for (actual, expected) in actual.logs.iter().zip(&expected.logs) {
         assert_eq!(actual.sent.at, expected.sent.at);
         assert_eq!(actual.sent.tail, expected.sent.tail);
@@ -150,13 +164,13 @@ async fn interleaved_logs_are_decoded_by_the_node_with_the_same_results() {
     let second = every_minute(30);
     let short = long_lines("Jan 10 10:20:10", 3);
     let texts = [first.as_bytes(), second.trim_end().as_bytes(), short.as_bytes()];
-    compare(&texts).await.assert_previewed(4_000);
+    compare(&texts, Mode::Probed).await.assert_previewed(4_003);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn sender_takes_over_at_the_turn_of_the_year() {
     let text = long_lines("Dec 31 23:59:59", 1_024) + &long_lines("Jan  1 00:00:01", 1_000);
-    compare(&[text.as_bytes()]).await.assert_previewed(512);
+    compare(&[text.as_bytes()], Mode::File).await.assert_previewed(512);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -181,6 +195,7 @@ async fn crash_of_the_previewing_node_or_the_owner_counts_each_event_once() {
         let texts = [every_minute(0), every_minute(30)];
         let mut sender =
             Sender::new(&transport, &texts.each_ref().map(String::as_bytes), Mode::File);
+        sender.probe(0, texts[0].as_bytes()).await;
 
         while sender.inputs[0].log.sent.offset() == 0 {
             sender.send_round().await;
@@ -194,6 +209,23 @@ async fn crash_of_the_previewing_node_or_the_owner_counts_each_event_once() {
             node.kill().await;
         }
         assert_eq!(cluster.analyzed(&[1, 2, 3]).values().sum::<u64>(), 4_000);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn file_that_has_changed_since_its_probe_is_sent_as_it_is_now() {
+    let cluster = three_nodes();
+    let nodes = [cluster.start(1).await, cluster.start(2).await, cluster.start(3).await];
+    let transport = operator(&cluster, "me");
+    let unsorted = long_lines("Jan 10 10:00:09", 1) + &long_lines("Jan 10 10:00:00", 1);
+    let grown = unsorted.repeat(2);
+    let mut sender = Sender::new(&transport, &[grown.as_bytes()], Mode::Probed);
+
+    assert_eq!(sender.probe(0, unsorted.as_bytes()).await, OrderVerdict::MayNeedSorting);
+    sender.finish().await;
+    assert_eq!((sender.inputs[0].log.sent.counts.events, sender.previewed), (4, 0));
+    for node in nodes {
+        node.kill().await;
     }
 }
 

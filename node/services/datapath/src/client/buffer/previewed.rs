@@ -5,10 +5,14 @@
 
 use super::resumption::StreamBackoff;
 use super::{BatchEnd, LogBuffer, aligned_decoder};
+use crate::client::probing::ProbedChunk;
 use crate::limits::CHUNK_BYTES;
-use crate::message::{BatchOutline, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm};
+use crate::message::{
+    BatchOutline, LogEnd, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm,
+};
 use domain::Timestamp;
-use parsers::{Checkpoint, TimeSettings};
+use parsers::{Checkpoint, DecoderOptions, TimeSettings};
+use std::collections::VecDeque;
 
 pub(super) struct PreviewState {
     /// `None` until a node has answered.
@@ -27,6 +31,10 @@ pub(super) struct PreviewState {
     /// change shows only against earlier times.
     last_batch: Vec<u8>,
     last_start: Option<Checkpoint>,
+    /// The next chunks, as far as the node has decoded them in a [probe](crate::client::probing).
+    probed: VecDeque<ProbedChunk>,
+    /// The offset after the last batch of the probe, or 0.
+    pub probed_until: u64,
 }
 
 impl LogBuffer {
@@ -50,20 +58,65 @@ impl LogBuffer {
             && self.preview_backoff.as_ref().is_some_and(|backoff| backoff.is_over(from))
             && from + self.buffer.len() as u64 >= CHUNK_BYTES as u64
             && self.can_change_decoder();
-        let Some(settings) = self.next_settings().filter(|_| is_due) else { return };
+        if let Some(settings) = self.next_settings().filter(|_| is_due) {
+            self.start_preview(settings, VecDeque::new());
+        }
+    }
 
+    /// Starts a preview at the acknowledged position, of which the node already holds `probed`.
+    pub(in crate::client) fn start_preview(
+        &mut self,
+        settings: TimeSettings,
+        probed: VecDeque<ProbedChunk>,
+    ) {
+        let last_probed = probed.iter().flat_map(|chunk| &chunk.outline.batches).next_back();
+        self.stream = None;
         self.return_to_backlog();
         self.preview = Some(PreviewState {
             id: None,
-            from,
+            from: self.sent.offset(),
             settings,
             received: 0,
-            // The caller has filled the log, so only an idle input leaves it short of a chunk.
+            // Once the caller has filled the log, only an idle input leaves it short of a chunk.
             is_idle: self.backlog.bytes.len() < CHUNK_BYTES,
             is_flushed: true,
             last_batch: Vec::new(),
             last_start: self.sent.at.clone(),
+            probed_until: last_probed.map_or(0, |batch| batch.end_offset),
+            probed,
         });
+    }
+
+    /// Parses the first event in a log's first chunk. Returns its settings, if a preview can start.
+    pub(crate) fn sample_settings(
+        &self,
+        bytes: &[u8],
+        end: Option<LogEnd>,
+    ) -> Option<TimeSettings> {
+        let options = DecoderOptions { batch_events: 1, ..self.options.clone() };
+        let mut decoder = aligned_decoder(&options, self.sent.at.as_ref());
+        decoder.push(bytes);
+        if end == Some(LogEnd::Whole) {
+            decoder.finish();
+        }
+
+        let time = decoder.next_full_batch()?.merge_time()?;
+        decoder.time_settings().filter(|settings| self.has_plain_clock(Some(time), Some(*settings)))
+    }
+
+    /// Applies the probe's response to the next chunk, `bytes`. Returns `false` if none is left.
+    pub(crate) fn replay_probe(&mut self, bytes: &[u8]) -> bool {
+        let Some(preview) = &mut self.preview else { return false };
+        let Some(chunk) = preview.probed.pop_front() else { return false };
+        let is_last = preview.received + bytes.len() == self.backlog.bytes.len();
+
+        // The file may have changed since the probe.
+        if chunk.hash == blake3::hash(bytes) && chunk.end == self.backlog.end.filter(|_| is_last) {
+            self.apply_outline(bytes.len(), chunk.outline);
+        } else {
+            self.stop_preview();
+        }
+        true
     }
 
     /// Returns whether the node should decode more, given that `in_flight` bytes will leave.

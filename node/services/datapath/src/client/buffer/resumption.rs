@@ -3,10 +3,11 @@
 //! A stream starts with a new decoder, which knows nothing of earlier clock changes. Ending one
 //! wastes the decoding of up to two parts, so it must also be likely to last.
 
-use super::{BatchEnd, LogBuffer};
+use super::LogBuffer;
 use crate::limits::{CHUNK_BYTES, STREAM_PART_BYTES};
 use crate::zone::is_near_transition;
 use domain::Timestamp;
+use parsers::TimeSettings;
 use std::ops::Range;
 
 /// The length from which a stream saves more than its end wastes.
@@ -41,8 +42,11 @@ impl StreamBackoff {
 impl LogBuffer {
     /// Returns whether the records up to the time `until` should be streamed.
     pub(crate) fn can_resume_stream(&self, until: Option<Timestamp>) -> bool {
-        // Another refusal would waste the events that the preview holds.
-        let keeps_preview = self.preview.is_some() && self.was_stream_refused;
+        // A stream wastes the events that the preview holds: many after a probe, and for nothing if
+        // it is refused again.
+        let keeps_preview = self.preview.as_ref().is_some_and(|preview| {
+            self.was_stream_refused || self.sent.offset() < preview.probed_until
+        });
         self.reads_ahead
             && !keeps_preview
             && self.backoff.is_over(self.sent.offset())
@@ -54,7 +58,7 @@ impl LogBuffer {
     pub(super) fn can_change_decoder(&self) -> bool {
         !self.ended
             && self.backlog.end.is_none()
-            && self.ends.iter().all(|end| self.has_plain_clock(end))
+            && self.ends.iter().all(|end| self.has_plain_clock(end.start_time, end.settings))
     }
 
     /// Estimates from the buffered chunk whether a stream up to the time `until` is worthwhile.
@@ -67,8 +71,12 @@ impl LogBuffer {
     }
 
     /// Returns whether a new decoder would give a batch the same year and UTC offset.
-    fn has_plain_clock(&self, end: &BatchEnd) -> bool {
-        let Some((time, settings)) = end.start_time.zip(end.settings) else { return true };
+    pub(super) fn has_plain_clock(
+        &self,
+        start_time: Option<Timestamp>,
+        settings: Option<TimeSettings>,
+    ) -> bool {
+        let Some((time, settings)) = start_time.zip(settings) else { return true };
         let used = settings.options(&self.options);
         let has_plain_offset = match &self.options.zone {
             Some(zone) => !is_near_transition(zone, time),

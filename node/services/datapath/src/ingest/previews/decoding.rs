@@ -11,6 +11,7 @@ use crate::zone::is_near_transition;
 use archive::PositionedBatch;
 use domain::Event;
 use domain::limits::MAX_BATCH_EVENTS;
+use flow_control::reorder::{OrderCheck, OrderVerdict};
 use parsers::{Checkpoint, Decoder, DecoderOptions, RecordNotes, Rejection, TimeSettings};
 use pipeline::parallel_decoding;
 use pipeline::reader::QuarantineSample;
@@ -61,6 +62,8 @@ pub(super) struct PreviewDecoder {
     is_flushing: bool,
     /// The number of quarantine samples in earlier batches.
     reported_samples: usize,
+    /// Present if the sender has asked whether the log is in time order.
+    pub order: Option<OrderCheck>,
 }
 
 impl PreviewDecoder {
@@ -75,6 +78,7 @@ impl PreviewDecoder {
             first_settings: None,
             is_flushing: false,
             reported_samples: 0,
+            order: None,
         }
     }
 
@@ -132,6 +136,22 @@ impl PreviewDecoder {
 
         // The notes on the unfinished batch are not charged to `memory`.
         (self.decoder.rejections_after_checkpoint() <= MAX_BATCH_EVENTS as u64).then_some(batches)
+    }
+
+    /// Adds the batches of a chunk to the check of the order, and returns its result so far.
+    pub fn check_order(
+        &mut self,
+        batches: &[HeldBatch],
+        end: Option<LogEnd>,
+    ) -> Option<OrderVerdict> {
+        let check = self.order.as_mut()?;
+        for held in batches {
+            check.observe(&held.positioned.batch);
+        }
+        if end.is_some() {
+            check.finish();
+        }
+        check.verdict()
     }
 
     fn accept(&mut self, PositionedBatch { batch, start }: &PositionedBatch) -> bool {
