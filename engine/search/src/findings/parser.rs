@@ -574,7 +574,8 @@ fn host_test(field: Field, value: &str) -> Result<Test, String> {
 }
 
 fn is_class(value: &str) -> bool {
-    let names = FindingClass::ALL.map(|class| [class.name(), class.title(), class.hypothesis()]);
+    let names = FindingClass::ALL
+        .map(|class| [class.name(), class.title(), class.display_title(), class.hypothesis()]);
     names.as_flattened().iter().any(|name| contains(name, value))
 }
 

@@ -119,7 +119,7 @@ impl IncidentNotice {
 
     fn incident_facts(&self) -> Vec<(&'static str, String)> {
         let incident = &self.incident;
-        let mut facts = vec![("Type", incident.class.title().to_owned())];
+        let mut facts = vec![("Type", incident.class.display_title().to_owned())];
         if !incident.techniques.is_empty() {
             facts.push(("ATT&CK", visible(&incident.technique_labels())));
         }

@@ -61,6 +61,11 @@ impl PagerDutyChannel {
         let facts: Map<String, Value> = notice
             .facts()
             .into_iter()
+            .map(|(name, value)| match name {
+                // Event rules may match this value, so it is the title that exports use.
+                "Type" => (name, notice.incident.class.title().to_owned()),
+                _ => (name, value),
+            })
             .map(|(name, value)| (detail_key(name, notice).to_owned(), value.into()))
             .collect();
 
