@@ -413,6 +413,7 @@ fn finish(
     verbose: bool,
     only_shipped: bool,
 ) -> Result<ExitCode> {
+    report.outputs.is_stateless = arguments.no_state;
     // Without the option, `explain` tries the local cluster and then the default directory.
     if arguments.state.is_some() || has_local_cluster() {
         report.outputs.state_option = Some(state_option(arguments));

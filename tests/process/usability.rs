@@ -36,7 +36,7 @@ fn routine_diagnostics_need_verbose_but_input_warnings_do_not() {
     std::fs::write(dir.join("cut.log"), Conn::log(8, 0.2, false, 40) + "truncated\n").unwrap();
     let summary = run(dir, "detect --no-state sample");
     let verbose = run(dir, "detect --no-state sample -v");
-    assert!(summary.contains("\nHIGH ") && summary.contains("watchfire explain "), "{summary}");
+    assert!(summary.contains("\nHIGH ") && !summary.contains("watchfire explain "), "{summary}");
     for diagnostic in ["\nDrift ", "\nNew ", "(still learning)"] {
         assert!(!summary.contains(diagnostic), "{summary}");
     }

@@ -108,6 +108,7 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
         outputs: OutputPaths {
             report: None,
             state_option: None,
+            is_stateless: false,
             findings: request.output.as_ref().map(|path| path.display().to_string()),
         },
         accounts: tally.accounts.top(MAX_ACCOUNTS),

@@ -211,10 +211,12 @@ fn footer(report: &RunReport) -> Markup {
             h2 { "Next steps" }
 
             ul {
-                li {
-                    code { (report.outputs.explain_command(&id)) }
-                    " shows why a finding was reported; with --verify it also reproduces the "
-                    "score."
+                @if !report.outputs.is_stateless {
+                    li {
+                        code { (report.outputs.explain_command(&id)) }
+                        " shows why a finding was reported; with --verify it also reproduces the "
+                        "score."
+                    }
                 }
                 @if let Some(path) = &report.outputs.findings {
                     li {

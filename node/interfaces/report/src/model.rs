@@ -261,6 +261,9 @@ pub struct OutputPaths {
     /// The option with which other commands find this run's state, if they need one.
     #[serde(skip)]
     pub state_option: Option<String>,
+    /// Whether the run saved no state, so that other commands cannot find its findings.
+    #[serde(skip)]
+    pub is_stateless: bool,
 }
 
 impl OutputPaths {

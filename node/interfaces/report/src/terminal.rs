@@ -364,7 +364,7 @@ fn recall(page: &mut TextPage, report: &RunReport) {
 }
 
 fn next_steps(page: &mut TextPage, report: &RunReport) {
-    if let Some(finding) = report.ranked().first() {
+    if let Some(finding) = report.ranked().first().filter(|_| !report.outputs.is_stateless) {
         page.command("Explain", &report.outputs.explain_command(&finding.id.to_string()[..12]));
     }
     match &report.outputs.report {

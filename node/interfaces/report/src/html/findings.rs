@@ -127,7 +127,9 @@ fn finding_details(report: &RunReport, finding: &Finding, open: bool) -> Markup 
                 }
                 @if examples.is_empty() { p.soft { "No example events stored." } }
                 p.go {
-                    code { (report.outputs.explain_command(&finding.id.to_string()[..12])) }
+                    @if !report.outputs.is_stateless {
+                        code { (report.outputs.explain_command(&finding.id.to_string()[..12])) }
+                    }
                     span.id { (finding.id) }
                 }
             }
