@@ -2,14 +2,21 @@
 //! all logs.
 
 use crate::evidence::is_superseded;
-use domain::{EventClass, Example, Severity, Timestamp};
+use domain::{EventClass, Example, FindingClass, Severity, Timestamp, technique};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+
+/// Maximum seconds between two steps that describe the same activity.
+const REPEAT_SECS: f64 = 60.0;
+
+/// Steps by which a timeline may exceed its limit, because hiding so few saves no space.
+const SPARE_STEPS: usize = 2;
 
 /// One step in an incident's timeline.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct TimelineStep<'r> {
     pub time: Timestamp,
+    pub class: EventClass,
     /// Severity of this step alone.
     pub severity: Severity,
     /// A summary of the event, including the parent processes.
@@ -18,6 +25,24 @@ pub struct TimelineStep<'r> {
     pub rule: Option<&'r str>,
     /// The ATT&CK technique of that rule.
     pub technique: Option<&'r str>,
+}
+
+impl TimelineStep<'_> {
+    /// Returns whether this step retells `earlier`, as a related rule or a second log does. A
+    /// severe step or a command line is always worth reading.
+    fn repeats(&self, earlier: &Self) -> bool {
+        self.severity < Severity::High
+            && self.class != EventClass::Process
+            && self.technique.is_some()
+            && self.technique == earlier.technique
+            && self.severity == earlier.severity
+            && self.time.since(earlier.time) <= REPEAT_SECS
+    }
+
+    fn is_lateral_movement(&self) -> bool {
+        let tactic = self.technique.and_then(|id| technique::TACTICS.get(technique::tactic(id)));
+        tactic.is_some_and(|tactic| tactic.classes.contains(&FindingClass::LateralMovement))
+    }
 }
 
 /// Builds a timeline from an incident's examples, keeping the most severe step for each rule and
@@ -41,6 +66,7 @@ pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineSte
             let most_severe = rules.max_by_key(|rule| rule.severity);
             TimelineStep {
                 time: example.time,
+                class: example.class,
                 severity: example.verdict.severity,
                 summary: &example.summary,
                 rule: most_severe.map(|rule| rule.title.as_str()),
@@ -58,17 +84,32 @@ pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineSte
     if kinds.len() > 1 || !windows.is_empty() { steps } else { Vec::new() }
 }
 
-/// Shortens a timeline to `limit` steps: the last one, and the most severe of the others. Among
-/// equally severe steps, a new technique comes first, so that a noisy start leaves room for the
-/// rest of the attack.
+/// Returns a timeline without the steps that repeat an earlier one.
+pub(crate) fn without_repeats(steps: Vec<TimelineStep<'_>>) -> Vec<TimelineStep<'_>> {
+    let mut kept = Vec::new();
+    for step in steps {
+        if !kept.iter().any(|earlier| step.repeats(earlier)) {
+            kept.push(step);
+        }
+    }
+    kept
+}
+
+/// Shortens a long timeline to `limit` steps: the last one, the latest lateral movement, and the
+/// most severe of the others. Among equally severe steps, a new technique comes first, so that a
+/// noisy start leaves room for the rest of the attack.
 pub(crate) fn highlights<'r>(steps: &[TimelineStep<'r>], limit: usize) -> Vec<TimelineStep<'r>> {
+    if steps.len() <= limit + SPARE_STEPS {
+        return steps.to_vec();
+    }
     let Some((last, earlier)) = steps.split_last() else { return Vec::new() };
 
     let mut techniques = BTreeSet::new();
     let (mut chosen, repeats): (Vec<TimelineStep<'r>>, Vec<_>) =
         earlier.iter().partition(|step| techniques.insert(step.technique));
     chosen.extend(repeats);
-    chosen.sort_by_key(|step| Reverse(step.severity));
+    let latest_move = steps.iter().rfind(|step| step.is_lateral_movement());
+    chosen.sort_by_key(|step| Reverse((Some(step) == latest_move, step.severity)));
     chosen.truncate(limit.saturating_sub(1));
 
     chosen.sort_by_key(|step| (step.time, step.summary));

@@ -4,7 +4,7 @@ use super::lines::{TextPage, shorten};
 use super::{TerminalStyle, time_json};
 use crate::RunReport;
 use crate::evidence::{is_superseded, rule_name, rules_json};
-use crate::timeline::{TimelineStep, highlights, steps};
+use crate::timeline::{TimelineStep, highlights, steps, without_repeats};
 use detection::features::first_seen::facts::FirstSeen;
 use domain::evidence::matched_rules;
 use domain::{Example, Incident, Severity};
@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 /// Maximum finding IDs listed per incident, for use with `explain` or `label`.
 const MAX_FINDING_IDS: usize = 5;
 
-/// Maximum timeline steps shown. The HTML report has all of them.
+/// Number of steps shown of a long timeline. The HTML report has all of them.
 const MAX_STEPS: usize = 10;
 
 /// Maximum values shown in one line of those that were seen for the first time. JSON has all.
@@ -115,7 +115,7 @@ fn show_timeline(page: &mut TextPage, examples: &[Example]) {
         page.field("new", &visible(&phrase));
     }
 
-    let steps = steps(examples.iter());
+    let steps = without_repeats(steps(examples.iter()));
     let shown = highlights(&steps, MAX_STEPS);
     for (index, step) in shown.iter().enumerate() {
         let summary = shorten(&visible(step.summary), MAX_STEP_CHARS);
@@ -124,8 +124,7 @@ fn show_timeline(page: &mut TextPage, examples: &[Example]) {
         page.field(name, &format!("{} {rule}{summary}", formatting::time(step.time)));
     }
     if shown.len() < steps.len() {
-        let counts = format!("{} of {} steps", shown.len(), steps.len());
-        page.field("", &format!("({counts}; `watchfire incidents timeline` has every match)"));
+        page.field("", &format!("({} of {} steps)", shown.len(), steps.len()));
     }
 
     let mut rules = matched_rules(examples);
@@ -228,13 +227,49 @@ mod tests {
 
     #[test]
     fn long_timeline_shows_each_technique_and_its_end() {
-        let scan = |second| example(second, "T1046", &[&format!("Scan {second}")]);
+        let scan = |hour: i64| example(hour * 3600, "T1046", &[&format!("Scan {hour}")]);
         let mut examples: Vec<Example> = (0..20).map(scan).collect();
-        examples.extend([example(20, "T1021", &["Outbound RDP"]), scan(21)]);
+        examples.extend([example(20 * 3600, "T1543", &["New service"]), scan(21)]);
 
         let text = timeline(&examples);
 
-        for part in ["Outbound RDP: event", "Scan 21: event", "10 of 22 steps"] {
+        for part in ["New service: event", "Scan 21: event", "(10 of 22 steps)"] {
+            assert!(text.contains(part), "{part}: {text}");
+        }
+    }
+
+    fn severe_steps(count: i64) -> Vec<Example> {
+        let step = |second| {
+            let mut step = example(second, "T1543", &[&format!("Service {second}")]);
+            step.verdict.severity = Severity::High;
+            step
+        };
+        (0..count).map(step).collect()
+    }
+
+    #[test]
+    fn lateral_movement_is_shown_among_more_severe_steps() {
+        let mut examples = severe_steps(20);
+        examples.push(example(15, "T1021.001", &["Outbound RDP"]));
+
+        assert!(timeline(&examples).contains("Outbound RDP: event"));
+    }
+
+    #[test]
+    fn timeline_is_not_shortened_by_only_two_steps() {
+        assert_eq!(timeline(&severe_steps(12)).matches(": event").count(), 12);
+        assert_eq!(timeline(&severe_steps(13)).matches(": event").count(), 10);
+    }
+
+    #[test]
+    fn repeat_within_a_minute_is_only_named() {
+        let text = timeline(&[
+            example(0, "T1133", &["Logon"]),
+            example(49, "T1133", &["Session"]),
+            example(90, "T1133", &["Return"]),
+        ]);
+
+        for part in ["Logon: event", "Session (T1133", "Return: event"] {
             assert!(text.contains(part), "{part}: {text}");
         }
     }
