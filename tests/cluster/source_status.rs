@@ -176,6 +176,7 @@ fn failures_and_limits_are_shown_per_source() {
     );
     let page = cluster.get_text(0, "/sources?q=.LOG").unwrap().1;
     assert!(page.contains("&lt;b&gt;.log") && !page.contains("host:pc"), "{page}");
+    assert!(page.contains("% failed to parse"), "{page}");
     assert_eq!(cluster.request(0, "DELETE /api/v1/sources/none", &Value::Null).0, 404);
 
     let client = admin::ClusterClient::open(&cluster.dir().join("watchfire-cluster/operator.toml"));

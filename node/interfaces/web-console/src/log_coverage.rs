@@ -129,6 +129,14 @@ mod tests {
     }
 
     #[test]
+    fn routine_lines_show_that_syslog_is_connected() {
+        let linux = LOG_FAMILIES.iter().find(|family| family.id == "linux").unwrap();
+        let log = |service: &str| LogType { service: service.into(), ..(linux.logs)().remove(0) };
+        assert!((linux.includes)(&log("systemd")));
+        assert!(!(linux.includes)(&log("auditd")));
+    }
+
+    #[test]
     fn family_without_enabled_rules_is_not_suggested() {
         let mut catalog = RuleCatalog::new(RuleStore::default(), None);
         for rule in &mut catalog.rules {

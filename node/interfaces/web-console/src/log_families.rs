@@ -71,7 +71,9 @@ pub const LOG_FAMILIES: &[LogFamily] = &[
         name: "Linux syslog",
         reveals: "SSH password guessing, abuse of sudo",
         delivery: Delivery::Rsyslog,
-        includes: |log| log.product == "linux" && log.service == "sshd",
+        includes: |log| {
+            log.product == "linux" && !matches!(log.service.as_str(), "auditd" | "sysmon")
+        },
         logs: || {
             vec![log("linux", "sshd", Authentication, &[]), log("linux", "sudo", Generic, &[])]
         },

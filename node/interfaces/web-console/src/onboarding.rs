@@ -113,7 +113,7 @@ fn detectable(coverage: &LogCoverage, fresh: &Markup) -> Markup {
             }
 
             @if total.covered == 0 {
-                p.none { "No enabled rule has received the logs that it needs in the last day." }
+                p.none { "Waiting for an event that a rule covers, such as an SSH logon." }
             } @else {
                 div.body {
                     p {

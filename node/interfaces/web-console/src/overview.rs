@@ -181,7 +181,8 @@ fn health_summary(regions: &RegionsStatus) -> Markup {
     let unserved = regions.workloads.values().filter(|workload| !workload.served).count() as u64;
     let workloads = regions.workloads.len() as u64;
     let has_peers = regions.regions.values().flat_map(|region| &region.nodes).count() > 1;
-    let stored = if has_peers { "Results are replicated" } else { "Results are on one node only" };
+    let stored =
+        if has_peers { "Results are replicated" } else { "Results are saved on this node" };
 
     let light = |name: &str, failing: &str, healthy: String, unhealthy: String| {
         let class = if failing.is_empty() { "light ok" } else { "light bad" };
@@ -289,7 +290,7 @@ fn events(
                         dd { (format_rate(sum(|rate| rate.flagged))) }
                     }
                     div { dt { "Queued messages" } dd { (number(waiting)) } }
-                    div { dt { "Last 24 h" } dd { (day.map_or("–".into(), number)) } }
+                    @if let Some(day) = day { div { dt { "Last 24 h" } dd { (number(day)) } } }
                 }
                 @if let Some(load) = load {
                     (plot::hourly_chart(load, EVENTS_CHART, &[], wall))

@@ -3,6 +3,7 @@
 use crate::PageRequest;
 use crate::cluster_cache::Cached;
 use crate::widgets::{age_indicator, coarse_duration, icon};
+use formatting::percent;
 use maud::{Markup, html};
 use node_health::source_monitor::{SourceState, SourceStatus};
 use std::time::Duration;
@@ -22,7 +23,7 @@ pub fn freshness<T>(cached: &Cached<T>, now: Duration) -> Markup {
     age_indicator(cached.value.as_ref().map(|_| now.saturating_sub(cached.fetched_at)))
 }
 
-/// Renders a source's state, and the pause after which it counts as silent.
+/// Renders a source's state, with the reason if it is degraded, or else its threshold for silence.
 pub fn source_state(source: &SourceStatus) -> Markup {
     let seconds = |secs| coarse_duration(Duration::from_secs(secs));
     let (mark, class, word) = match source.state {
@@ -36,12 +37,21 @@ pub fn source_state(source: &SourceStatus) -> Markup {
         (icon(mark, class)) " " b { (word) }
         small.soft {
             @match (source.silent_after_secs, source.state) {
+                (_, SourceState::Degraded) => { (degraded_reason(source)) }
                 (Some(secs), SourceState::Silent) => { "expected within " (seconds(secs)) }
                 (Some(secs), _) => { "silent after " (seconds(secs)) }
                 (None, SourceState::Active) => "learning its rhythm",
                 (None, _) => "not watched for silence",
             }
         }
+    }
+}
+
+fn degraded_reason(source: &SourceStatus) -> String {
+    if source.has_many_parse_failures() {
+        format!("{} failed to parse", percent(source.parse_failures, source.received))
+    } else {
+        format!("{} not analyzed", percent(source.unanalyzed, source.received))
     }
 }
 

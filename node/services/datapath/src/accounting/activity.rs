@@ -13,6 +13,7 @@ use domain::entity::hash_bytes;
 use domain::event::Origin;
 use domain::{EventClass, Timestamp};
 use formatting::visible;
+use pipeline::recognition::is_routine;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -55,6 +56,9 @@ pub struct RecordCounts {
     pub failed: u64,
     /// Parsed records that no parser or rule covers.
     pub unsupported: u64,
+    /// The unsupported records that come from routine programs. Older nodes do not report them.
+    #[serde(default)]
+    pub routine: u64,
 }
 
 impl RecordCounts {
@@ -62,13 +66,18 @@ impl RecordCounts {
         let count = |reason| tally.rejected.get(&reason).map_or(0, |rejected| rejected.count);
         let received = tally.received - count(RejectReason::Duplicate);
         let unsupported = count(RejectReason::Unsupported);
-        Self { received, failed: received - tally.analyzed - unsupported, unsupported }
+        let failed = received - tally.analyzed - unsupported;
+
+        let routine = tally.unsupported.iter().filter(|(program, _)| is_routine(program));
+        let routine: u64 = routine.map(|(_, records)| records).sum();
+        Self { received, failed, unsupported, routine }
     }
 
     pub const fn add(&mut self, other: Self) {
         self.received += other.received;
         self.failed += other.failed;
         self.unsupported += other.unsupported;
+        self.routine += other.routine;
     }
 }
 
@@ -271,10 +280,13 @@ impl Activity {
         let is_replay = file.is_some_and(|file| file.is_replay);
         let arrival =
             |newest_event| Arrival { sender: sender.to_owned(), at: now, newest_event, is_replay };
-        let unsupported: BTreeSet<&str> =
-            tally.unsupported.iter().map(|(program, _)| program.as_str()).collect();
-        let is_unsupported = |Origin { product, service }: &Origin| {
-            !unsupported.is_empty() && unsupported.contains(&*format!("{product} {service}"))
+        let programs = tally.unsupported.iter().map(|(program, _)| program.as_str());
+        let unsupported: BTreeSet<&str> = programs.collect();
+        let unsupported_program = |Origin { product, service }: &Origin| {
+            if unsupported.is_empty() {
+                return None;
+            }
+            unsupported.get(&*format!("{product} {service}")).copied()
         };
 
         let activity = self.senders.entry(sender.to_owned()).or_default();
@@ -288,20 +300,24 @@ impl Activity {
             for (host, seen) in &tally.arrivals.hosts {
                 let name = source_name(HOST_PREFIX, &host.to_string().to_lowercase());
                 let Some(window) = activity.part(name, room, now) else { continue };
-                let unsupported = seen
-                    .untyped
-                    .iter()
-                    .filter(|(origin, _)| is_unsupported(origin))
-                    .map(|(_, count)| count)
-                    .sum();
-                let counts = RecordCounts { received: seen.events, failed: 0, unsupported };
+                let mut counts = RecordCounts { received: seen.events, ..RecordCounts::default() };
+                for (origin, records) in &seen.untyped {
+                    let Some(program) = unsupported_program(origin) else { continue };
+                    counts.unsupported += records;
+                    if is_routine(program) {
+                        counts.routine += records;
+                    }
+                }
                 window.add(arrival(seen.newest), counts);
             }
         }
 
         // The tally has one sample event of each kind, from which its log type is derived once.
         for (kind, event) in &tally.arrivals.samples {
-            if kind.class == EventClass::Generic && is_unsupported(&kind.origin) {
+            // Routine lines still show that a host's syslog arrives.
+            if kind.class == EventClass::Generic
+                && unsupported_program(&kind.origin).is_some_and(|name| !is_routine(name))
+            {
                 continue;
             }
             if self.known_kinds.len() >= MAX_CACHED_KINDS {
@@ -361,6 +377,16 @@ mod tests {
     fn send(activity: &mut Activity, sender: &str, log: &str) {
         let tally = Tally { received: 1, analyzed: 1, ..Tally::default() };
         activity.record(sender, Some(SentFile { log, is_replay: false }), &tally, NOW);
+    }
+
+    #[test]
+    fn routine_lines_are_counted_among_the_unsupported() {
+        let unsupported = vec![("linux systemd".to_owned(), 30), ("json generic".to_owned(), 2)];
+        let mut tally = Tally { unsupported, ..Tally::default() };
+        tally.reject(RejectReason::Unsupported, 32, String::new);
+
+        let expected = RecordCounts { received: 32, failed: 0, unsupported: 32, routine: 30 };
+        assert_eq!(RecordCounts::from_tally(&tally), expected);
     }
 
     #[test]

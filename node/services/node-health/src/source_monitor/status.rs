@@ -16,13 +16,17 @@ use utoipa::ToSchema;
 const MAX_FAILED_SHARE: f64 = 0.05;
 const MAX_UNANALYZED_SHARE: f64 = 0.95;
 
+/// The fewest records whose unanalyzed share is judged, so that test messages raise no warning.
+const MIN_JUDGED_RECORDS: u64 = 20;
+
 /// The state of a source, most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SourceState {
     /// It, or the sender of a host, has paused for longer than expected.
     Silent,
-    /// In the last hour, over 5% of its records could not be parsed or over 95% were not analyzed.
+    /// In the last hour, over 5% of its records could not be parsed, or over 95% of at least 20
+    /// were neither analyzed nor routine.
     Degraded,
     /// Its records arrive as expected.
     Active,
@@ -64,6 +68,13 @@ pub struct SourceStatus {
     pub silent_after_secs: Option<u64>,
 }
 
+impl SourceStatus {
+    /// Returns whether its parse failures alone make the source degraded.
+    pub fn has_many_parse_failures(&self) -> bool {
+        exceeds_share(self.parse_failures, self.received, MAX_FAILED_SHARE)
+    }
+}
+
 /// The sources of a cluster, merged over its nodes.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
 pub struct SourceList {
@@ -73,6 +84,18 @@ pub struct SourceList {
     pub missing: BTreeMap<String, String>,
     /// The senders that have more files or hosts than are tracked.
     pub over_limit: BTreeSet<String>,
+}
+
+fn exceeds_share(part: u64, whole: u64, share: f64) -> bool {
+    part as f64 > whole as f64 * share
+}
+
+fn is_degraded(counts: RecordCounts) -> bool {
+    let RecordCounts { received, failed, unsupported, routine } = counts;
+    let unrecognized = failed + unsupported.saturating_sub(routine);
+    let is_unrecognized = received >= MIN_JUDGED_RECORDS
+        && exceeds_share(unrecognized, received, MAX_UNANALYZED_SHARE);
+    is_unrecognized || exceeds_share(failed, received, MAX_FAILED_SHARE)
 }
 
 fn source_id(name: &str) -> String {
@@ -102,14 +125,11 @@ pub(super) fn describe(
         let quiet = now.since(latest.at);
         let unanalyzed = counts.failed + counts.unsupported;
 
-        let is_over = |count: u64, share: f64| count as f64 > counts.received as f64 * share;
         // A host gets no outage of its own while its sender has one, but is silent all the same.
         let is_cut_off = table.sender_of(name).is_some_and(|sender| sender.has_outage());
         let state = if entry.has_outage() || (is_cut_off && threshold.is_some()) {
             SourceState::Silent
-        } else if is_over(counts.failed, MAX_FAILED_SHARE)
-            || is_over(unanalyzed, MAX_UNANALYZED_SHARE)
-        {
+        } else if is_degraded(counts) {
             SourceState::Degraded
         } else if threshold.is_none() && (latest.is_replay || quiet > min_secs) {
             SourceState::Idle
@@ -139,4 +159,22 @@ pub(super) fn describe(
     // A sender comes before its hosts, whose problem it often explains.
     all.sort_by_key(|source| (source.state, source.name != source.sender));
     all
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unrecognized_log_is_degraded_but_test_messages_are_not() {
+        assert!(is_degraded(RecordCounts { received: 20, failed: 0, unsupported: 20, routine: 0 }));
+        assert!(is_degraded(RecordCounts { received: 3, failed: 1, unsupported: 0, routine: 0 }));
+        assert!(!is_degraded(RecordCounts { received: 3, failed: 0, unsupported: 3, routine: 0 }));
+    }
+
+    #[test]
+    fn routine_lines_do_not_degrade_a_source() {
+        let counts = RecordCounts { received: 40, failed: 0, unsupported: 40, routine: 30 };
+        assert!(!is_degraded(counts));
+    }
 }
