@@ -200,7 +200,7 @@ fn each_request_reads_as_one_sentence_with_its_outcome() {
     let refused = "but was refused (422 Unprocessable Entity)";
     let expected = [
         "ann signed in with link".to_owned(),
-        "ann invited ben with role analyst".into(),
+        "ann invited ben (role analyst, if the user is new)".into(),
         format!("ann tried to assign {id} to nobody-such, {refused}"),
         format!("ann commented on {id}"),
         format!("ann closed {id} as false positive and assigned it to ann"),
@@ -208,7 +208,8 @@ fn each_request_reads_as_one_sentence_with_its_outcome() {
         format!("ann tried to approve a step of response r1, {refused} (reason: known scanner)"),
         "ann signed out".into(),
     ];
-    assert!(sentences[0].starts_with("me used the CLI to invite ann with role admin"), "{printed}");
+    let invitation = "me used the CLI to invite ann (role admin, if the user is new)";
+    assert!(sentences[0].starts_with(invitation), "{printed}");
     assert_eq!(sentences[1..], expected.clone().map(|sentence| sentence + " (from 127.0.0.1)"));
     let page = User::sign_in(&world, "cy", 1).browse("GET /audit", "");
     assert!(page.contains(&expected[2][4..]) && !page.contains("assigned inc-"), "{page}");

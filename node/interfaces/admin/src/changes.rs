@@ -277,7 +277,7 @@ fn describe_access(route: Route<'_>, fields: &Value) -> Option<String> {
     Some(match route {
         ("PUT", ["me", "password"]) => "set a password".into(),
         ("DELETE", ["sessions", "current"]) => "sign out".into(),
-        ("POST", ["links"]) => format!("invite {name} with role {role}"),
+        ("POST", ["links"]) => format!("invite {name} (role {role}, if the user is new)"),
         ("POST", ["keys"]) => format!("create API key {name} with role {role}"),
         ("DELETE", ["keys", id]) => format!("revoke API key or invitation {id}"),
         ("DELETE", ["people", name]) => format!("remove user {name}"),

@@ -144,10 +144,16 @@ fn describe_flag(name: &str, value: Option<&str>) -> String {
 
 /// Describes the creation of an API key or of a sign-in link, which users know as an invitation.
 fn describe_token(token: &AccessToken, regions: Option<&BTreeSet<Text>>) -> String {
-    let verb = if token.kind == TokenKind::Key { "create API key" } else { "invite" };
+    let AccessToken { name, role, .. } = token;
+    let until = time(token.until);
     let scope: String =
         regions.into_iter().flatten().map(|region| format!(", region {region}")).collect();
-    format!("{verb} {} with role {}{scope}, until {}", token.name, token.role, time(token.until))
+    if token.kind == TokenKind::Key {
+        format!("create API key {name} with role {role}{scope}, until {until}")
+    } else {
+        // A user who exists by the time that the link is opened keeps their role.
+        format!("invite {name} (role {role}{scope}, if the user is new), until {until}")
+    }
 }
 
 #[cfg(test)]
