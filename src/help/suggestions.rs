@@ -74,6 +74,7 @@ fn synonym(word: &str) -> Option<&'static str> {
         "scan" | "analyze" | "analyse" => Some("detect"),
         "alerts" | "cases" | "list" => Some("incidents list"),
         "query" | "hunt" | "grep" => Some("search"),
+        "sources" | "hosts" => Some("search '* | count by host'"),
         "install" | "init" | "server" | "serve" | "start" => Some("setup"),
         "ingest" | "import" | "upload" => Some("send"),
         "status" | "health" => Some("cluster status"),

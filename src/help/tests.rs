@@ -41,6 +41,7 @@ fn bare_program_name_prints_the_overview() {
 #[test]
 fn unknown_command_gets_a_tip() {
     for (line, tip) in [
+        ("watchfire sources", "`watchfire search '* | count by host'`"),
         ("watchfire serch", "`watchfire search`"),
         ("watchfire threat", "`watchfire findings`"),
         ("watchfire -v status", "`watchfire cluster status`"),
