@@ -18,7 +18,7 @@ use formatting::visible;
 use response_service::message::{
     AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, QueuedResponse, StartRunRequest,
 };
-use run_text::{format_outcome, format_run, format_run_details};
+use run_text::{format_outcome, format_run, format_run_details, format_undo};
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -174,11 +174,7 @@ pub async fn run(command: &RespondCommand) -> Result<()> {
         RespondCommand::Reject(args) => send_reply(args, AnswerKind::Reject).await,
         RespondCommand::Done(args) => send_reply(args, AnswerKind::Done).await,
         RespondCommand::Again(args) => send_reply(args, AnswerKind::Again).await,
-        RespondCommand::Undo(RunIdArgs { run, common }) => {
-            common.open()?.stop_run(run, "").await?;
-            let text = || format!("undoing the run's actions; see: watchfire respond show {run}");
-            emit(common.output, &json!({ "stopped": run }), text)
-        }
+        RespondCommand::Undo(args) => undo(args).await,
         RespondCommand::StopAll(common) => set_stopped(common, true).await,
         RespondCommand::Resume(common) => set_stopped(common, false).await,
     }
@@ -287,12 +283,30 @@ async fn start(args: &RunArgs) -> Result<()> {
     let outcome = match progress::wait_until_idle(&cluster, &id).await {
         Ok(run) => format_outcome(&run),
         // The command still succeeds, or a script might start the playbook a second time.
-        Err(error) => format!(
-            "cannot read the run's result: {}\ndetails: watchfire respond show {id}",
-            visible(&error.to_string())
-        ),
+        Err(error) => format_unknown_result(&id, &error),
     };
     print(&(outcome + "\n"))
+}
+
+async fn undo(args: &RunIdArgs) -> Result<()> {
+    let cluster = args.common.open()?;
+    cluster.stop_run(&args.run, "").await?;
+    if args.common.output == Output::Json {
+        return print_json(&json!({ "stopped": args.run }));
+    }
+
+    let outcome = match progress::wait_for_undo(&cluster, &args.run).await {
+        Ok(run) => format_undo(&run),
+        Err(error) => format_unknown_result(&args.run, &error),
+    };
+    print(&(outcome + "\n"))
+}
+
+fn format_unknown_result(id: &str, error: &anyhow::Error) -> String {
+    format!(
+        "cannot read the run's result: {}\ndetails: watchfire respond show {id}",
+        visible(&error.to_string())
+    )
 }
 
 async fn list(common: &ClusterArgs) -> Result<()> {

@@ -77,13 +77,20 @@ fn approved_block_shows_who_approved_and_undid_it() {
     assert!(!printed.contains(" end\n"), "{printed}");
     assert!(printed.contains("steps not run: Block IPv6 address"), "{printed}");
 
-    // `respond run` waits for the result, and succeeds whatever that is.
+    assert_commands_report_results(&cluster);
+}
+
+/// Asserts that `respond run` and `respond undo` wait for the result, and succeed whatever it is.
+fn assert_commands_report_results(cluster: &Cluster) {
     let block = |options: &[&str]| {
         output(cluster.dir(), &[&["respond", "run", "block address"], options].concat())
     };
     let blocked = block(&["--set=address=203.0.113.77"]);
     assert!(blocked.contains("the run succeeded\neffect: "), "{blocked}");
     assert!(blocked.contains("to undo: watchfire respond undo "), "{blocked}");
+    assert!(cluster.run("respond list").contains("succeeded block address for 203.0.113.77"));
+    let undone = cluster.run(&format!("respond undo {}", between(&blocked, "run ", " started")));
+    assert!(undone.contains("the run's actions were undone\neffect: "), "{undone}");
     let refused = block(&["--set=address=127.0.0.1"]);
     assert!(refused.contains("the run failed: ") && !refused.contains("to undo"), "{refused}");
     let waiting = block(&["--set=address=203.0.113.78", "--approval"]);

@@ -91,7 +91,8 @@ fn throttled_undo_yields_to_a_later_run() {
     cluster.settle();
 
     provider.state().throttle_secs = Some(5);
-    cluster.run(&format!("respond undo {first}"));
+    // With JSON output, the command does not wait for the undo.
+    cluster.run(&format!("respond undo {first} --output json"));
     until("the undo is throttled", || (provider.state().throttled_requests > 0).then_some(()));
     let second = contain(&cluster, ID);
 
@@ -117,7 +118,8 @@ fn slow_undo_cannot_enable_the_account_of_a_later_run() {
     cluster.settle();
 
     provider.state().enabling_secs = Some(14);
-    cluster.run(&format!("respond undo {first}"));
+    // With JSON output, the command does not wait for the undo.
+    cluster.run(&format!("respond undo {first} --output json"));
     assert_outlasts_enabling(&cluster, &provider);
 }
 

@@ -1,4 +1,4 @@
-//! Waits briefly for a new playbook run, which a node executes in the background.
+//! Waits briefly for a playbook run or its undo, which a node executes in the background.
 
 use admin::ClusterClient;
 use anyhow::{Result, anyhow};
@@ -11,15 +11,28 @@ const MAX_WAIT: Duration = Duration::from_secs(5);
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Polls a run until it has ended, or waits for a person or a timer. After [`MAX_WAIT`], returns
-/// the result of the latest poll.
+/// Polls a run until it has ended, or waits for a person or a timer.
 pub async fn wait_until_idle(cluster: &ClusterClient, id: &str) -> Result<RunDetail> {
+    poll_until(cluster, id, is_idle).await
+}
+
+/// Polls a stopped run until its undo has ended, or waits for a person.
+pub async fn wait_for_undo(cluster: &ClusterClient, id: &str) -> Result<RunDetail> {
+    poll_until(cluster, id, is_undo_idle).await
+}
+
+/// Polls a run until it `is_ready`. After [`MAX_WAIT`], returns the result of the latest poll.
+async fn poll_until(
+    cluster: &ClusterClient,
+    id: &str,
+    is_ready: fn(&RunDetail) -> bool,
+) -> Result<RunDetail> {
     let mut latest = Err(anyhow!("no node responded in time"));
     let poll = async {
         loop {
             // Errors are retried, because a follower may not have heard of the new run yet.
             latest = cluster.get_run(id).await.map_err(anyhow::Error::from);
-            if latest.as_ref().is_ok_and(is_idle) {
+            if latest.as_ref().is_ok_and(is_ready) {
                 break;
             }
             sleep(POLL_INTERVAL).await;
@@ -31,6 +44,12 @@ pub async fn wait_until_idle(cluster: &ClusterClient, id: &str) -> Result<RunDet
 
 fn is_idle(run: &RunDetail) -> bool {
     run.summary.status != RunState::Running || is_delayed(&run.steps)
+}
+
+fn is_undo_idle(run: &RunDetail) -> bool {
+    // A follower may still report the run as it was before the stop.
+    let is_outdated = run.summary.undo.is_none() && run.summary.can_undo;
+    !is_outdated && run.summary.status != RunState::Running
 }
 
 /// Returns whether a run without pending questions has nothing to do until a step's delay ends.

@@ -1,4 +1,4 @@
-//! Describes a run, which is one execution of a playbook, for `respond list`, `show` and `run`.
+//! Describes a run, which is one execution of a playbook, for the `respond` commands.
 
 use super::progress::is_delayed;
 use formatting::visible;
@@ -76,6 +76,27 @@ pub fn format_outcome(run: &RunDetail) -> String {
         let is_active = matches!(status, RunState::Running | RunState::Waiting);
         let verb = if is_active { "stop and undo" } else { "undo" };
         _ = write!(text, "\nto {verb}: watchfire respond undo {id}");
+    }
+    text
+}
+
+/// Formats the state that the undo of a run has reached.
+pub fn format_undo(run: &RunDetail) -> String {
+    let RunSummary { id, undo, can_undo, .. } = &run.summary;
+    let status = undo.as_ref().map(|undo| &undo.status);
+    let headline = match status {
+        Some(UndoStatus::Undone) => "the run's actions were undone",
+        Some(UndoStatus::Incomplete) => "some actions could not be undone",
+        Some(UndoStatus::Cancelled) => "the run was stopped",
+        None if !can_undo => "the run has nothing to undo",
+        Some(UndoStatus::InProgress) | None => "the undo has not finished yet",
+    };
+
+    let mut text = headline.to_owned();
+    text += &format_effects(run);
+    text += &format_questions(run);
+    if status != Some(&UndoStatus::Undone) {
+        _ = write!(text, "\ndetails: watchfire respond show {id}");
     }
     text
 }

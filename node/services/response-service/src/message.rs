@@ -113,7 +113,7 @@ pub struct RunSummary {
     pub version: u64,
     /// ID of the finding that the run responds to.
     pub finding: Option<String>,
-    /// The finding's entity.
+    /// The finding's entity or, without a finding, the value of `__address__`, if any.
     pub entity: String,
     /// The user that started the run, or `watchfire` for an automatic run.
     pub by: String,

@@ -123,9 +123,13 @@ impl ResponseService {
         }
 
         let run = self.new_run(&active.playbook, &playbooks, record.as_ref(), &request)?;
+        let entity = match &record {
+            Some(record) => record.entity.to_string(),
+            None => request.values.get("__address__").cloned().unwrap_or_default(),
+        };
         let metadata = RunMetadata {
             finding: record.as_ref().map(|record| record.id),
-            entity: record.as_ref().map_or_else(String::new, |record| record.entity.to_string()),
+            entity,
             case: record.as_ref().map(|record| self.case(record)),
             playbook: active.name.to_string(),
             playbook_id: active.playbook.id.clone(),
