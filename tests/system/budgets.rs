@@ -8,7 +8,7 @@ fn expensive_search_stops_within_a_row_group() {
     let cluster = start_region(1, "");
     // The notes differ, because a search tests each distinct value only once.
     let line = |number| {
-        let note = format!("{} {number}", "a".repeat(200));
+        let note = format!("{} {number}", "a".repeat(800));
         format!("{}\n", json!({ "time": "2026-01-05T08:00:00Z", "note": note }))
     };
     let log: String = (0..16_000).map(line).collect();
