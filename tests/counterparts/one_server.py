@@ -75,6 +75,15 @@ def install(server: Machine, sender: Machine) -> None:
     assert server.run(CHECKSUMS) == before
 
 
+def check_sources(server: Machine) -> None:
+    """Checks that machines with only routine logs are listed as healthy."""
+    server.wait_for("watchfire search '* | count by host' | grep -w web1")
+    key = server.run("watchfire access key sources --role admin").split()[0]
+    request = f"{CURL} --header 'Authorization: Bearer {key}' {CONSOLE}/api/v1/sources"
+    sources = server.run(f"cd /etc/watchfire; {request}")
+    assert "host:web1" in sources and "degraded" not in sources, sources
+
+
 def explain_as_suggested(server: Machine) -> None:
     line = "Jan  1 10:00:%g gate sshd[1]: Failed password for root from 198.51.100.9 port 4000 ssh2"
     server.run(f"seq --format '{line}' 10 59 > auth.log")
@@ -182,7 +191,9 @@ def run(cluster: Cluster) -> None:
         install(server, sender)
 
         sender.run("systemctl enable --now rsyslog")
-        sender.run(guide("Connect rsyslog") + guide("Simulate an attack"))
+        sender.run(guide("Connect rsyslog"))
+        check_sources(server)
+        sender.run(guide("Simulate an attack"))
         server.wait_for(HAS_INCIDENT)
 
         explain_as_suggested(server)
