@@ -3,7 +3,7 @@
 //!
 //! Parsing happens in `next_batch` rather than `push`, so a caller applies backpressure by not
 //! requesting batches. A decoder resumed from a checkpoint continues exactly where that
-//! checkpoint's batch ended, but without any clock change that it inferred from earlier records.
+//! checkpoint's batch ended. The clock changes that it has inferred are carried over separately.
 //!
 //! The *framer* splits the bytes into records. A *format* is written in Rust, and a *declared*
 //! parser in YAML. Each record becomes an event, a *comment* (a header or blank line), a *repeat*
@@ -66,6 +66,12 @@ pub struct Checkpoint {
     headers: Headers,
 }
 
+impl Checkpoint {
+    pub fn has_same_headers(&self, other: &Self) -> bool {
+        self.headers == other.headers
+    }
+}
+
 /// Counts of typed and untyped fields. A field that fills a typed slot and is also stored in
 /// `extra` counts as both.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -123,7 +129,7 @@ pub struct Decoder {
     /// The time settings of the batches, after [`Self::align_batches`].
     alignment: Option<Alignment>,
     /// The tracker of daylight saving time and the turn of the year. It is not checkpointed, so a
-    /// resumed decoder starts from the configured year and offset.
+    /// resumed decoder starts from the configured year and offset, unless its clock is restored.
     clock: LocalClock,
     /// Recognizes records that the source delivers twice. It is not checkpointed, and the pipeline
     /// finds the repeats that span decoders. Absent after [`Self::next_event`].

@@ -51,7 +51,7 @@ pub use decoder::{
 pub use duplicates::{RECORD_ID_FIELDS, RecentRecords};
 pub use emit::{emit, to_json as value_to_json};
 pub use error::Error;
-pub use formats::clock::ZoneRules;
+pub use formats::clock::{ClockState, ZoneRules};
 pub use formats::declared::explain_mismatch;
 pub use formats::{DecoderOptions, Format};
 pub use limits::{MAX_JSON_DEPTH, MAX_JSON_MEMBERS};

@@ -4,16 +4,19 @@
 //! decodes them again. A time such as `Dec 14 09:00:00` needs a year and a UTC offset, and
 //! `01/02/2026` in a CSV table needs a *date order*. Both sides must choose the same ones.
 //!
-//! A request carries one year and one offset, but neither a time zone nor a date order. The
-//! sender's decoder therefore ends its batches wherever these change, and reports the settings of
-//! each batch. A request holds only batches with equal settings.
+//! A request carries one year and one offset, but neither a time zone nor a date order. The decoder
+//! that cuts a log into requests therefore ends its batches wherever these change, and reports the
+//! settings of each batch. A request holds only batches with equal settings.
+//!
+//! That decoder may run on either side. One that takes over restores its predecessor's clock.
 
 use super::{Checkpoint, Decoder};
-use crate::{DateOrder, DecoderOptions};
+use crate::{ClockState, DateOrder, DecoderOptions};
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// The values that completed the times of one batch.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimeSettings {
     year: i16,
     utc_offset_seconds: i32,
@@ -75,6 +78,36 @@ impl Decoder {
         self.alignment.as_ref().map(|alignment| alignment.closed)
     }
 
+    /// Returns the state of the source's clock. It belongs to the [checkpoint](Self::checkpoint)
+    /// only until the next batch is requested.
+    ///
+    /// The state may include the first event of that batch. Seeing it again changes no time.
+    pub const fn clock_state(&self) -> ClockState {
+        self.clock.state(&self.options)
+    }
+
+    /// Continues the clock of the decoder from whose checkpoint this one was resumed, unless that
+    /// had another configured year or UTC offset.
+    pub fn restore_clock(&mut self, state: ClockState) {
+        self.clock.restore(state, &mut self.options);
+        self.adopt_clock();
+    }
+
+    /// Makes the settings of the next batches differ from those of another decoder's `last` batch,
+    /// which may have ended with a table's header.
+    pub const fn separate_from(&mut self, last: TimeSettings) {
+        if let Some(alignment) = &mut self.alignment {
+            alignment.tables = last.table + 1;
+            alignment.open.table = alignment.tables;
+        }
+    }
+
+    /// Returns the UTC offset of the last batch if batches are aligned, and else the current one.
+    pub(super) fn last_utc_offset(&self) -> i32 {
+        let current = self.options.utc_offset_seconds;
+        self.time_settings().map_or(current, |settings| settings.utc_offset_seconds)
+    }
+
     /// Gives the open batch the current year and offset.
     pub(super) const fn adopt_clock(&mut self) {
         if let Some(Alignment { open, .. }) = &mut self.alignment {
@@ -124,5 +157,45 @@ impl Decoder {
         }
         self.adopt_clock();
         self.adopt_date_order();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use domain::{SourceId, Timestamp};
+
+    /// Returns the times of a log, of which a new decoder reads all but the first `batches`.
+    fn times_with_takeover(text: &str, batch_events: usize, batches: usize) -> Vec<Timestamp> {
+        let options = DecoderOptions { reference_year: 2026, batch_events, ..Default::default() };
+        let mut first = Decoder::new(SourceId::default(), options.clone());
+        first.push(text.as_bytes());
+        let mut read: Vec<_> = std::iter::from_fn(|| first.flush_batch()).take(batches).collect();
+
+        let mut second = Decoder::resume(options, first.checkpoint());
+        second.restore_clock(first.clock_state());
+        second.push(&text.as_bytes()[first.checkpoint().offset as usize..]);
+        read.extend(std::iter::from_fn(|| second.flush_batch()));
+        read.iter().flat_map(|batch| &batch.events).map(|event| event.time).collect()
+    }
+
+    #[test]
+    fn restored_clock_continues_after_any_batch() {
+        let dates = [
+            "Oct 25 02:50:00",
+            "Oct 25 02:10:00",
+            "Oct 25 02:20:00",
+            "Dec 31 23:59:00",
+            "Jan  1 00:01:00",
+            "Jan  2 00:00:00",
+        ];
+        let text = dates.map(|date| format!("{date} gate cron[1]: started\n")).concat();
+        let expected = times_with_takeover(&text, 1, usize::MAX);
+        assert!(expected.len() == dates.len() && expected.is_sorted());
+
+        for batches in 0..dates.len() {
+            assert_eq!(times_with_takeover(&text, 1, batches), expected);
+            assert_eq!(times_with_takeover(&text, 256, batches), expected);
+        }
     }
 }

@@ -36,14 +36,15 @@ pub struct RejectedRecord {
     pub raw: Vec<u8>,
     /// The event of a record that was only skipped as a repeat.
     pub repeat: Option<Box<Event>>,
+    /// The offset of the source's local times, which a later parser needs. It is that of the last
+    /// batch when the notes are taken.
+    pub utc_offset_seconds: i32,
 }
 
 /// Notes on a range of a source.
 #[derive(Clone, Debug, Default)]
 pub struct RecordNotes {
     pub rejected: Vec<RejectedRecord>,
-    /// The offset of the source's local times, which a later parser needs for the rejected records.
-    pub utc_offset_seconds: i32,
     /// The offsets at which the schema changes.
     schemas: Vec<(u64, Option<Arc<str>>)>,
     /// The offset of each table's first row, and its header line.
@@ -68,7 +69,6 @@ impl RecordNotes {
     /// Adds the same decoder's next notes, which repeat the last changes of schema and table.
     pub fn append(&mut self, later: Self) {
         self.rejected.extend(later.rejected);
-        self.utc_offset_seconds = later.utc_offset_seconds;
 
         let known = self.schemas.last().map(|(start, _)| *start);
         self.schemas.extend(later.schemas.into_iter().filter(|(start, _)| Some(*start) > known));
@@ -126,6 +126,7 @@ impl NoteTaker {
                 reason: reason.to_string(),
                 raw,
                 repeat: None,
+                utc_offset_seconds: 0,
             }),
         }
     }
@@ -137,6 +138,7 @@ impl NoteTaker {
             offset: event.position.offset,
             reason: Error::Duplicate.to_string(),
             repeat: (weight(&event) <= MAX_REPEAT_EXPANSION * raw.len()).then_some(event),
+            utc_offset_seconds: 0,
             raw,
         });
     }
@@ -166,9 +168,14 @@ impl Decoder {
 
     /// Returns the notes on the batches returned since the last call.
     pub fn take_notes(&mut self) -> RecordNotes {
+        let utc_offset_seconds = self.last_utc_offset();
         let Some(NoteTaker { notes, .. }) = &mut self.notes else { return RecordNotes::default() };
         let end = self.checkpoint.offset;
-        let rejected = notes.rejected.extract_if(.., |record| record.offset < end).collect();
+        let rejected = notes
+            .rejected
+            .extract_if(.., |record| record.offset < end)
+            .map(|record| RejectedRecord { utc_offset_seconds, ..record })
+            .collect();
 
         let schemas = notes.schemas.clone();
         // The latest change of schema or table may belong to an event that the decoder holds back
@@ -177,8 +184,7 @@ impl Decoder {
         let tables = notes.tables.clone();
         notes.tables.drain(..tables.len().saturating_sub(2));
 
-        let utc_offset_seconds = self.options.utc_offset_seconds;
-        RecordNotes { rejected, utc_offset_seconds, schemas, tables }
+        RecordNotes { rejected, schemas, tables }
     }
 
     /// Notes the table to which the record at `offset` belongs, if it is a new one.
@@ -273,6 +279,25 @@ impl Reparser {
 mod tests {
     use super::*;
     use domain::SourceId;
+
+    #[test]
+    fn rejected_records_keep_the_utc_offset_of_their_batch() {
+        let options = DecoderOptions { reference_year: 2026, ..DecoderOptions::default() };
+        let mut decoder = Decoder::new(SourceId::default(), options);
+        decoder.note_records();
+        decoder.align_batches();
+        for time in ["02:50:00", "02:10:00"] {
+            decoder.push(format!("Oct 25 {time} gate cron[1]: ran\n{{broken}}\n").as_bytes());
+        }
+        decoder.finish();
+
+        let mut notes = RecordNotes::default();
+        while decoder.flush_batch().is_some() {
+            notes.append(decoder.take_notes());
+        }
+        let offsets = notes.rejected.iter().map(|record| record.utc_offset_seconds);
+        assert_eq!(offsets.collect::<Vec<_>>(), [0, -3_600]);
+    }
 
     #[test]
     fn appended_notes_equal_those_taken_at_once() {

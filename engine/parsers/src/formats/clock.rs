@@ -8,6 +8,7 @@ use super::options::DecoderOptions;
 use domain::Timestamp;
 use jiff::civil::{DateTime, Weekday};
 use jiff::tz::{AmbiguousOffset, Offset, TimeZone};
+use serde::{Deserialize, Serialize};
 
 const HOUR: i64 = 3_600;
 const DAY: i64 = 24 * HOUR;
@@ -47,6 +48,19 @@ pub(crate) struct LocalClock {
     unsorted: u8,
 }
 
+/// The conclusions that a decoder has drawn from a source's times, for the decoder that takes over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClockState {
+    configured_year: i16,
+    configured_offset: i32,
+    year: i16,
+    utc_offset_seconds: i32,
+    previous: Option<i64>,
+    previous_syslog: Option<i64>,
+    repeated_hour: Option<i64>,
+    unsorted: u8,
+}
+
 impl LocalClock {
     pub(crate) const fn new(options: &DecoderOptions) -> Self {
         Self {
@@ -56,6 +70,41 @@ impl LocalClock {
             previous_syslog: None,
             repeated_hour: None,
             unsorted: 0,
+        }
+    }
+
+    pub(crate) const fn state(&self, options: &DecoderOptions) -> ClockState {
+        ClockState {
+            configured_year: self.year,
+            configured_offset: self.offset,
+            year: options.reference_year,
+            utc_offset_seconds: options.utc_offset_seconds,
+            previous: self.previous,
+            previous_syslog: self.previous_syslog,
+            repeated_hour: self.repeated_hour,
+            unsorted: self.unsorted,
+        }
+    }
+
+    pub(crate) fn restore(&mut self, state: ClockState, options: &mut DecoderOptions) {
+        // With `not_after`, the year follows the current date instead of the records.
+        let has_same_year = options.not_after.is_some() || state.configured_year == self.year;
+        // A named zone's configured offset changes with the season.
+        let has_same_zone = options.zone.is_some() || state.configured_offset == self.offset;
+        if !has_same_year || !has_same_zone {
+            return;
+        }
+
+        // The state may come from the network, and differences of its times must not overflow.
+        let is_valid = |time: &i64| civil(*time).is_some();
+        self.previous = state.previous.filter(is_valid);
+        self.previous_syslog = state.previous_syslog.filter(is_valid);
+        self.repeated_hour = state.repeated_hour.filter(is_valid);
+        self.unsorted = state.unsorted;
+
+        options.utc_offset_seconds = state.utc_offset_seconds;
+        if options.not_after.is_none() {
+            options.reference_year = state.year;
         }
     }
 

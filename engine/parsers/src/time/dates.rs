@@ -8,7 +8,7 @@ use super::{Date, TimeOfDay, civil, fraction, months, zone};
 use domain::Timestamp;
 
 /// The order of day and month in a numeric date.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum DateOrder {
     /// Day first, as in most countries.
     DayFirst,

@@ -264,8 +264,8 @@ pub(crate) fn encode(
         while let Some(record) = rejected.next_if(|record| record.offset < before) {
             let mut event = rejected_event(record, now);
             // A parser that is added later needs the time zone. A repeat is already parsed.
-            if record.repeat.is_none() && notes.utc_offset_seconds != 0 {
-                event.extra.push((UTC_OFFSET.into(), Value::Int(notes.utc_offset_seconds.into())));
+            if record.repeat.is_none() && record.utc_offset_seconds != 0 {
+                event.extra.push((UTC_OFFSET.into(), Value::Int(record.utc_offset_seconds.into())));
             }
             event.extra.extend(header_field(notes, record.offset, &record.raw));
             builder.add(&event, &record.raw, None);

@@ -108,7 +108,7 @@ impl Decoded {
         bytes: &[u8],
         last: bool,
     ) -> Self {
-        let mut decoder = noting_decoder(options, at);
+        let mut decoder = with_notes(decoder(&within_limits(options), at));
         parallel_decoding::push(&mut decoder, bytes).await;
         if last {
             decoder.finish();
@@ -179,11 +179,15 @@ impl Decoded {
     }
 }
 
-/// Returns a decoder that respects a node's limits, and takes notes for accounting and the archive.
-fn noting_decoder(mut options: DecoderOptions, at: Option<&Checkpoint>) -> Decoder {
+/// Lowers a sender's limits on records and batches to those of a node.
+fn within_limits(mut options: DecoderOptions) -> DecoderOptions {
     options.max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
     options.batch_events = options.batch_events.min(domain::limits::MAX_BATCH_EVENTS);
-    let mut decoder = decoder(&options, at);
+    options
+}
+
+/// Makes a decoder take the notes that accounting and the archive need.
+fn with_notes(mut decoder: Decoder) -> Decoder {
     decoder.list_rejections();
     decoder.note_records();
     decoder

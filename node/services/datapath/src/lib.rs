@@ -54,7 +54,6 @@ mod triage_time;
 mod verdict_copies;
 mod verdict_replication;
 mod verdict_writer;
-mod zone;
 
 pub use engine::{Error, NodeCapacity};
 pub use hourly_counts::history;

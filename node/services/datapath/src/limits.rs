@@ -49,6 +49,10 @@ pub const MIN_STREAM_QUOTA: u64 = MAX_PART_EVENTS as u64;
 /// Previewed logs per node: one full merge. The senders of further logs decode them too.
 pub const MAX_PREVIEWS: usize = MAX_SOURCES_PER_REQUEST;
 
+/// Batches per previewed chunk, whose outlines still fit into a frame. In a sparse or shuffled log,
+/// each record is a batch.
+pub const MAX_OUTLINE_BATCHES: usize = CHUNK_BYTES / 40;
+
 /// The estimated memory of the events that previews hold: two chunks each of a dozen busy logs.
 pub const MAX_PREVIEW_BYTES: usize = 96 << 20;
 

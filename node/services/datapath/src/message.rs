@@ -22,9 +22,11 @@ use coordination::findings::ReplicatedFinding;
 use detection::features::identity::GlobalWindows;
 use domain::exception::{ExceptionId, SuppressionCounts};
 use domain::{
-    Event, Example, Filings, FindingId, HourCounts, IntakeCounts, SiteId, Text, Timestamp, codec,
+    Event, Example, Filings, FindingId, HourCounts, IntakeCounts, SiteId, SourceId, Text,
+    Timestamp, codec,
 };
 use forecast::Outlook;
+use parsers::{Decoder, DecoderOptions};
 use pipeline::explanation::ExplainedVerdict;
 use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
@@ -104,7 +106,7 @@ pub enum DataRequest {
         source: Text,
         durability: Durability,
         /// Parser options, including the year to assume for dates without one.
-        options: parsers::DecoderOptions,
+        options: DecoderOptions,
         /// The position from the previous response; `None` at the start of the source.
         at: Option<Box<parsers::Checkpoint>>,
         /// Whether these are the source's final bytes.
@@ -262,7 +264,7 @@ pub enum DataRequest {
 
 impl DataRequest {
     /// Returns the decoder options of each log in an append.
-    pub fn options_mut(&mut self) -> Vec<&mut parsers::DecoderOptions> {
+    pub fn options_mut(&mut self) -> Vec<&mut DecoderOptions> {
         match self {
             Self::Append { options, .. } => vec![options],
             Self::MultiAppend { pieces, .. } => {
@@ -341,11 +343,38 @@ pub struct Register {
 #[derive(Debug, Serialize, Deserialize)]
 pub struct SourceSection {
     pub source: Text,
-    pub options: parsers::DecoderOptions,
+    pub options: DecoderOptions,
     /// The position from the previous response.
     pub at: Option<Box<parsers::Checkpoint>>,
     /// The length in the payload, in bytes.
     pub length: u32,
+}
+
+/// The state in which a decoder takes over a log. The default is the log's start.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct DecoderStart {
+    pub at: Option<Box<parsers::Checkpoint>>,
+    /// Without it, the decoder starts from the configured year and zone.
+    pub clock: Option<parsers::ClockState>,
+}
+
+impl DecoderStart {
+    pub fn offset(&self) -> u64 {
+        self.at.as_ref().map_or(0, |at| at.offset)
+    }
+
+    /// Returns a decoder whose batches also end wherever the time settings change.
+    pub fn decoder(&self, options: DecoderOptions) -> Decoder {
+        let mut decoder = match &self.at {
+            Some(at) => Decoder::resume(options, at),
+            None => Decoder::new(SourceId::default(), options),
+        };
+        if let Some(clock) = self.clock {
+            decoder.restore_clock(clock);
+        }
+        decoder.align_batches();
+        decoder
+    }
 }
 
 /// The log and the position at which a stream starts.
@@ -353,7 +382,7 @@ pub struct SourceSection {
 pub struct StreamStart {
     pub source: Text,
     pub options: StreamOptions,
-    pub at: Option<Box<parsers::Checkpoint>>,
+    pub from: DecoderStart,
     /// The time of another log's next batch. The stream ends before a batch that is not earlier.
     pub until: Option<Timestamp>,
 }
@@ -394,10 +423,11 @@ impl StreamProgress {
     }
 }
 
-/// The acknowledgement of consecutive records of a stream.
+/// The acknowledgement of consecutive records that the sender has not decoded.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct PartReceipt {
     pub outcome: AppendOutcome,
+    pub clock: parsers::ClockState,
     pub kinds: UntypedCounts,
 }
 
@@ -493,7 +523,7 @@ pub struct AppendOutcome {
 }
 
 /// Returns a sample of the decoder's quarantined records.
-pub fn quarantine_samples(decoder: &parsers::Decoder) -> Vec<QuarantineSample> {
+pub fn quarantine_samples(decoder: &Decoder) -> Vec<QuarantineSample> {
     QuarantineSample::first_of(decoder, MAX_QUARANTINE_SAMPLES)
 }
 

@@ -13,12 +13,12 @@ mod resumption;
 mod undecoded;
 
 use crate::limits::{CHUNK_BYTES, MAX_APPEND_BYTES, MAX_QUARANTINE_SAMPLES, MAX_RECORD_BYTES};
-use crate::message::{self, AppendOutcome, LogEnd, quarantine_samples};
+use crate::message::{self, AppendOutcome, DecoderStart, LogEnd, quarantine_samples};
 use crate::sorted;
 use domain::{EventBatch, IntakeCounts, SourceId, Timestamp};
 use host::clock::set_reference_date;
 use host::{END_BYTES, Fingerprint, read};
-use parsers::{Checkpoint, Decoder, DecoderOptions, TimeSettings};
+use parsers::{Checkpoint, ClockState, Decoder, DecoderOptions, TimeSettings};
 use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
 use previewed::PreviewState;
@@ -30,6 +30,8 @@ use undecoded::{Backlog, StreamState};
 #[derive(Clone, Debug, Default)]
 pub struct SendProgress {
     pub at: Option<Checkpoint>,
+    /// The clock at the position, if this run has reached it.
+    pub clock: Option<ClockState>,
     /// A fingerprint of the bytes before the position, if they were sent in this run.
     pub tail: Fingerprint,
     /// The log's counts up to the position, including earlier runs.
@@ -44,6 +46,10 @@ pub struct SendProgress {
 impl SendProgress {
     pub fn offset(&self) -> u64 {
         self.at.as_ref().map_or(0, |at| at.offset)
+    }
+
+    pub fn decoder_start(&self) -> DecoderStart {
+        DecoderStart { at: self.at.clone().map(Box::new), clock: self.clock }
     }
 
     /// Applies an acknowledgement, and returns the number of bytes by which the position moved.
@@ -73,6 +79,7 @@ pub(super) struct BatchEnd {
     latest: Option<Timestamp>,
     /// `None` in a sorted stream, whose events are already decoded.
     pub settings: Option<TimeSettings>,
+    clock: Option<ClockState>,
     kinds: UntypedCounts,
 }
 
@@ -120,7 +127,7 @@ impl LogBuffer {
         let options = DecoderOptions { max_record_bytes, ..options.clone() };
         Self {
             source,
-            lookahead: aligned_decoder(&options, sent.at.as_ref()),
+            lookahead: sent.decoder_start().decoder(options.clone()),
             sent,
             kinds: UntypedCounts::default(),
             skipped: 0,
@@ -171,7 +178,15 @@ impl LogBuffer {
 
         let offset = self.sent.offset() + self.buffer.len() as u64;
         let kinds = UntypedCounts::default();
-        self.ends.push_back(BatchEnd { offset, events, start_time, latest, settings: None, kinds });
+        self.ends.push_back(BatchEnd {
+            offset,
+            events,
+            start_time,
+            latest,
+            settings: None,
+            clock: None,
+            kinds,
+        });
         Ok(())
     }
 
@@ -332,7 +347,7 @@ impl LogBuffer {
         // One record fills a whole request, so skip it. A new decoder has no earlier quarantine
         // samples, which would be reported twice.
         if self.ends.is_empty() && self.buffer.len() >= MAX_APPEND_BYTES {
-            self.lookahead = aligned_decoder(&self.options, self.sent.at.as_ref());
+            self.lookahead = self.sent.decoder_start().decoder(self.options.clone());
             self.lookahead.push(&self.buffer);
             self.skipping = true;
         }
@@ -367,10 +382,6 @@ impl LogBuffer {
         while !self.skipping
             && let Some(batch) = self.lookahead.next_batch(flush)
         {
-            // After a stream or a preview, the decoder starts with batches that are known.
-            if batch.end_offset <= self.decoded_until() {
-                continue;
-            }
             let mut kinds = UntypedCounts::default();
             kinds.observe(&batch);
             self.ends.push_back(BatchEnd {
@@ -379,6 +390,7 @@ impl LogBuffer {
                 start_time: batch.merge_time(),
                 latest: batch.latest(),
                 settings: self.lookahead.time_settings(),
+                clock: Some(self.lookahead.clock_state()),
                 kinds,
             });
         }
@@ -415,7 +427,9 @@ impl LogBuffer {
             self.buffer.drain(..advanced);
             while let Some(end) = self.ends.pop_front_if(|end| end.offset <= offset) {
                 self.kinds.add(end.kinds);
+                self.sent.clock = end.clock;
             }
+            self.start_planned_stream();
             self.decode_backlog();
         }
         advanced > 0
@@ -428,13 +442,6 @@ pub(crate) fn decoder(options: &DecoderOptions, at: Option<&Checkpoint>) -> Deco
         Some(at) => Decoder::resume(options.clone(), at),
         None => Decoder::new(SourceId::default(), options.clone()),
     }
-}
-
-/// Like `decoder`, but its batches also end wherever the time settings change.
-fn aligned_decoder(options: &DecoderOptions, at: Option<&Checkpoint>) -> Decoder {
-    let mut decoder = decoder(options, at);
-    decoder.align_batches();
-    decoder
 }
 
 #[cfg(test)]

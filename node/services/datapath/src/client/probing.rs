@@ -14,7 +14,6 @@ use crate::message::{
 };
 use flow_control::reorder::OrderVerdict;
 use host::clock::{Clock as _, SystemClock};
-use parsers::TimeSettings;
 use std::collections::VecDeque;
 
 /// A chunk that the node has decoded during a probe.
@@ -29,8 +28,6 @@ pub struct OrderProbe<'a> {
     /// The buffer of the log, to which nothing has been pushed yet.
     log: &'a mut LogBuffer,
     sort_limit: usize,
-    /// The time settings of the first record, once that is read.
-    settings: Option<TimeSettings>,
     unsent: Vec<u8>,
     chunks: VecDeque<ProbedChunk>,
 }
@@ -38,7 +35,7 @@ pub struct OrderProbe<'a> {
 impl<'a> OrderProbe<'a> {
     /// Creates a probe that decides as a sorter with a buffer of `sort_limit` bytes would.
     pub const fn new(log: &'a mut LogBuffer, sort_limit: usize) -> Self {
-        Self { log, sort_limit, settings: None, unsent: Vec::new(), chunks: VecDeque::new() }
+        Self { log, sort_limit, unsent: Vec::new(), chunks: VecDeque::new() }
     }
 
     /// Adds the next bytes of the log. Returns `None` while more are needed, and
@@ -65,8 +62,8 @@ impl<'a> OrderProbe<'a> {
 
             let verdict = outline.order.or(end.map(|_| OrderVerdict::MayNeedSorting));
             self.chunks.push_back(ProbedChunk { hash: blake3::hash(&bytes), end, outline });
-            if let Some((verdict, settings)) = verdict.zip(self.settings) {
-                self.log.start_preview(settings, std::mem::take(&mut self.chunks));
+            if let Some(verdict) = verdict {
+                self.log.start_preview(std::mem::take(&mut self.chunks));
                 return Some(verdict);
             }
         }
@@ -81,16 +78,17 @@ impl<'a> OrderProbe<'a> {
         end: Option<LogEnd>,
     ) -> Option<PreviewOutline> {
         let options = self.log.options(SystemClock::start().wall());
-        self.settings = self.settings.or_else(|| self.log.sample_settings(bytes, end));
         let offset = self.log.sent.offset() + (self.chunks.len() * CHUNK_BYTES) as u64;
         let position = match self.chunks.back() {
             Some(last) => PreviewPosition::Continue { preview: last.outline.preview, offset },
-            None => PreviewPosition::Probe { at: self.log.position(), sort_limit: self.sort_limit },
+            None => PreviewPosition::Probe {
+                from: self.log.sent.decoder_start(),
+                sort_limit: self.sort_limit,
+            },
         };
         let request = DataRequest::Preview(PreviewChunk {
             source: self.log.source.as_str().into(),
             position,
-            utc_offset_seconds: self.settings?.options(&options).utc_offset_seconds,
             options: options.into(),
             flush: false,
             end,

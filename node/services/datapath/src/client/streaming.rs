@@ -2,8 +2,7 @@
 //!
 //! Merging logs takes the times of their records, so a log is streamed only while no other one has
 //! earlier records. If the node refuses or closes the stream, or cannot be reached, the log is
-//! decoded here and sent in appends, which any node of any release accepts, until a new stream
-//! is worth trying.
+//! sent in appends until a new stream is worth trying.
 
 use super::{AppendResult, Error, IngestClient, LogBuffer};
 use crate::message::{DataRequest, DataResponse, Durability, encode};
@@ -38,7 +37,7 @@ impl IngestClient<'_> {
         let others = (0..logs.len()).filter(|index| *index != first);
         let until = others.filter_map(|index| logs[index].next_time()).min();
         if logs[first].can_resume_stream(until) {
-            logs[first].resume_stream(until);
+            logs[first].plan_stream(until);
         }
     }
 

@@ -93,21 +93,21 @@ impl Previews {
         bytes: &[u8],
         parsers: &Parsers,
     ) -> Option<PreviewOutline> {
-        let PreviewChunk { source, position, options, utc_offset_seconds, flush, end } = chunk;
+        let PreviewChunk { source, position, options, flush, end } = chunk;
         let options = options.resolve(parsers.clone()).ok()?;
         let (id, mut decoder) = match position {
-            PreviewPosition::Start(at) => {
-                let decoder = PreviewDecoder::new(options, at.as_deref(), utc_offset_seconds);
+            PreviewPosition::Start(from) => {
+                let decoder = PreviewDecoder::new(options, &from);
                 (self.start(key, parsers)?, Box::new(decoder))
             }
-            PreviewPosition::Probe { at, sort_limit } => {
+            PreviewPosition::Probe { from, sort_limit } => {
                 // This log's turn may be far off, so leave room for those that are being appended.
                 // A probe that goes on after this chunk may take another quarter.
                 let divisor = if end.is_some() { 4 } else { 2 };
                 if self.memory.available_permits() < MAX_PREVIEW_BYTES / divisor {
                     return None;
                 }
-                let mut decoder = PreviewDecoder::new(options, at.as_deref(), utc_offset_seconds);
+                let mut decoder = PreviewDecoder::new(options, &from);
                 decoder.order = Some(OrderCheck::new(parsers::weight, sort_limit));
                 (self.start(key, parsers)?, Box::new(decoder))
             }
@@ -118,7 +118,6 @@ impl Previews {
             }
         };
 
-        let start = decoder.checkpoint().clone();
         decoder.push(bytes, end).await?;
         if flush {
             decoder.request_flush();
@@ -130,11 +129,10 @@ impl Previews {
             return None;
         }
 
-        let last_start = batches.iter().nth_back(1).map_or(start, |batch| batch.end.clone());
         let outline = PreviewOutline {
             preview: id,
             batches: batches.iter().map(HeldBatch::outline).collect(),
-            last_start: last_start.into(),
+            end: decoder.checkpoint().clone().into(),
             order: decoder.check_order(&batches, end),
         };
         self.update(key, id, |preview| {

@@ -106,7 +106,7 @@ impl Ingest {
         site: Option<SiteChoice>,
         start: StreamStart,
     ) -> DataResponse {
-        let StreamStart { source, options, at, until } = start;
+        let StreamStart { source, options, from, until } = start;
         if let Err(reason) = check_names([&source].into_iter()) {
             return DataResponse::Refused(reason);
         }
@@ -133,7 +133,7 @@ impl Ingest {
         self.previews.discard(&sender, &source);
         let stream = Stream {
             destination: Arc::new(Destination { sender, source, site, target }),
-            decoder: StreamDecoder::new(options, at.as_deref(), until),
+            decoder: StreamDecoder::new(options, &from, until),
             parts: PartQueue::new(Arc::clone(&self.streams.abandoned_records)),
             _slot: slot,
         };

@@ -1,9 +1,9 @@
 //! The messages of a *preview*, in which a node decodes a log ahead of its appends.
 
-use super::{LogEnd, SourceSection, StreamOptions};
+use super::{DecoderStart, LogEnd, SourceSection, StreamOptions};
 use domain::{Text, Timestamp};
 use flow_control::reorder::OrderVerdict;
-use parsers::Checkpoint;
+use parsers::{Checkpoint, ClockState, TimeSettings};
 use pipeline::recognition::UntypedCounts;
 use serde::{Deserialize, Serialize};
 
@@ -14,8 +14,6 @@ pub struct PreviewChunk {
     pub position: PreviewPosition,
     /// Sent with each chunk, because a followed log outlives its reference date.
     pub options: StreamOptions,
-    /// The offset of local times that the sender assumes for every batch.
-    pub utc_offset_seconds: i32,
     /// Whether the last batch ends with the payload, even if it is not full.
     pub flush: bool,
     /// Set if no bytes follow.
@@ -25,14 +23,14 @@ pub struct PreviewChunk {
 /// The decoder that reads a chunk: a new one, or that of the previous chunk.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum PreviewPosition {
-    Start(Option<Box<Checkpoint>>),
+    Start(DecoderStart),
     Continue {
         preview: u64,
         offset: u64,
     },
     /// Like `Start`, but also checks the order, as a sorter with this many bytes would.
     Probe {
-        at: Option<Box<Checkpoint>>,
+        from: DecoderStart,
         sort_limit: usize,
     },
 }
@@ -43,8 +41,8 @@ pub struct PreviewOutline {
     pub preview: u64,
     /// The batches that the chunk has completed.
     pub batches: Vec<BatchOutline>,
-    /// The position before the last of them, from which the sender's decoder can take over.
-    pub last_start: Box<Checkpoint>,
+    /// The position after the last of them, from which the sender's decoder can take over.
+    pub end: Box<Checkpoint>,
     /// The result of a probe, once it is known.
     pub order: Option<OrderVerdict>,
 }
@@ -56,6 +54,8 @@ pub struct BatchOutline {
     pub events: usize,
     pub start_time: Option<Timestamp>,
     pub latest: Option<Timestamp>,
+    pub settings: Option<TimeSettings>,
+    pub clock: ClockState,
     pub kinds: UntypedCounts,
 }
 

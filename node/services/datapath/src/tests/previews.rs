@@ -4,8 +4,8 @@ use super::streams::{SITE, call, call_once, long_lines, operator, options, three
 use super::*;
 use crate::client::{IngestClient, LogBuffer, OrderProbe};
 use crate::message::{
-    DataRequest, DataResponse, LogEnd, MixedSection, PreviewChunk, PreviewPosition, SectionForm,
-    SiteChoice, SourceSection,
+    DataRequest, DataResponse, DecoderStart, LogEnd, MixedSection, PreviewChunk, PreviewPosition,
+    SectionForm, SiteChoice, SourceSection,
 };
 use flow_control::reorder::OrderVerdict;
 
@@ -168,9 +168,9 @@ async fn interleaved_logs_are_decoded_by_the_node_with_the_same_results() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn sender_takes_over_at_the_turn_of_the_year() {
+async fn preview_continues_through_the_turn_of_the_year() {
     let text = long_lines("Dec 31 23:59:59", 1_024) + &long_lines("Jan  1 00:00:01", 1_000);
-    compare(&[text.as_bytes()], Mode::File).await.assert_previewed(512);
+    compare(&[text.as_bytes()], Mode::File).await.assert_previewed(2_024);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -232,9 +232,8 @@ async fn file_that_has_changed_since_its_probe_is_sent_as_it_is_now() {
 fn first_chunk() -> PreviewChunk {
     PreviewChunk {
         source: "auth".into(),
-        position: PreviewPosition::Start(None),
+        position: PreviewPosition::Start(DecoderStart::default()),
         options: options().into(),
-        utc_offset_seconds: 0,
         flush: true,
         end: None,
     }

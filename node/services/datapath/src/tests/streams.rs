@@ -2,7 +2,9 @@
 
 use super::*;
 use crate::client::{IngestClient, LogBuffer};
-use crate::message::{DataRequest, DataResponse, SiteChoice, StreamChunk, StreamStart};
+use crate::message::{
+    DataRequest, DataResponse, DecoderStart, SiteChoice, StreamChunk, StreamStart,
+};
 use coordination::control_log::tenants::Quotas;
 use host::Fingerprint;
 use parsers::DecoderOptions;
@@ -152,9 +154,23 @@ async fn new_year_right_after_a_part_is_recognized() {
     let text = lines("Dec 31 23:59:59", limits::MAX_PART_EVENTS) + &lines("Jan  1 00:00:01", 3_000);
     let outcome = send_through("1", text.as_bytes()).await;
 
-    assert_eq!(outcome.streamed, limits::MAX_PART_EVENTS as u64);
+    assert_eq!(outcome.streamed, outcome.sent.counts.events);
     let latest = outcome.findings.iter().map(|finding| finding.last_seen.secs()).max();
     assert_eq!(latest, Some(1_798_761_601), "expected 2027-01-01T00:00:01Z");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn year_survives_an_oversized_record() {
+    let text = long_lines("Dec 31 23:59:59", 300)
+        + &long_lines("Jan  1 00:00:01", 300)
+        + &"x".repeat(2 * limits::MAX_APPEND_BYTES)
+        + "\n"
+        + &long_lines("Jan  2 00:00:00", 300);
+    for node in ["1", "2"] {
+        let outcome = send_through(node, text.as_bytes()).await;
+        let latest = outcome.findings.iter().map(|finding| finding.last_seen.secs()).max();
+        assert_eq!(latest, Some(1_798_848_000), "expected 2027-01-02T00:00:00Z");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -246,7 +262,7 @@ async fn repeating_log_is_counted_but_not_analyzed() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs tzdata"]
-async fn named_zone_is_streamed_before_and_after_its_repeated_hour() {
+async fn named_zone_is_streamed_through_its_repeated_hour() {
     let mut options = options();
     let zone: host::timezone::Timezone = "Europe/Berlin".parse().unwrap();
     zone.configure(&mut options, domain::Timestamp::from_micros(0));
@@ -257,7 +273,7 @@ async fn named_zone_is_streamed_before_and_after_its_repeated_hour() {
 
     let by_stream = send_with(two_nodes(), "1", text.as_bytes(), options.clone()).await;
     let by_appends = send_with(two_nodes(), "2", text.as_bytes(), options).await;
-    assert!((4_000..=5_100).contains(&by_stream.streamed), "{}", by_stream.streamed);
+    assert_eq!(by_stream.streamed, 8_400);
     assert!(by_stream.findings == by_appends.findings);
     let second_pass = 1_792_890_600; // 2026-10-25T01:10:00Z
     assert!(by_stream.findings.iter().any(|finding| finding.last_seen.secs() == second_pass));
@@ -295,7 +311,7 @@ async fn stream_does_not_overtake_another_log() {
 
     sender.merge_until(&mut others, |log| log.sent.counts.events > 2_100).await;
     assert!(others[0].is_done());
-    assert_eq!(sender.streamed, 2_048);
+    assert_eq!(sender.streamed, 2_100);
     sender.send_until(LogBuffer::is_done).await;
     for node in nodes {
         node.kill().await;
@@ -337,8 +353,12 @@ async fn stream_accepts_only_the_next_bytes_of_its_sender() {
     let node = cluster.start(1).await;
     let ann = operator(&cluster, "ann");
     let bob = operator(&cluster, "bob");
-    let start =
-        StreamStart { source: "auth".into(), options: options().into(), at: None, until: None };
+    let start = StreamStart {
+        source: "auth".into(),
+        options: options().into(),
+        from: DecoderStart::default(),
+        until: None,
+    };
     let opened = call(&ann, &DataRequest::OpenStream(start), &[]).await;
     let DataResponse::StreamOpened(stream) = opened else { panic!("{opened:?}") };
     let chunk = |source: &str, offset| {

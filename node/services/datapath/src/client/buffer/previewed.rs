@@ -3,15 +3,14 @@
 //! Bytes stay in the backlog until the node reports their batch, and then move to the buffer as if
 //! they had been decoded here. The sender's own decoder can take over after any batch.
 
-use super::resumption::StreamBackoff;
-use super::{BatchEnd, LogBuffer, aligned_decoder};
+use super::resumption::{PlannedStream, StreamBackoff};
+use super::{BatchEnd, LogBuffer};
 use crate::client::probing::ProbedChunk;
 use crate::limits::CHUNK_BYTES;
 use crate::message::{
-    BatchOutline, LogEnd, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm,
+    BatchOutline, DecoderStart, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm,
 };
 use domain::Timestamp;
-use parsers::{Checkpoint, DecoderOptions, TimeSettings};
 use std::collections::VecDeque;
 
 pub(super) struct PreviewState {
@@ -19,22 +18,17 @@ pub(super) struct PreviewState {
     id: Option<u64>,
     /// The offset at which the preview began.
     from: u64,
-    /// The settings of all batches. The node refuses any others.
-    settings: TimeSettings,
     /// The bytes of the backlog that the node has received.
     pub received: usize,
     /// Whether the input has nothing more for now.
     pub is_idle: bool,
     /// Whether the node has reported all complete records that it has received.
     is_flushed: bool,
-    /// The last batch and its position. A decoder that takes over reads it first, because a clock
-    /// change shows only against earlier times.
-    last_batch: Vec<u8>,
-    last_start: Option<Checkpoint>,
+    /// The state after the last reported batch.
+    end: DecoderStart,
     /// The next chunks, as far as the node has decoded them in a [probe](crate::client::probing).
-    probed: VecDeque<ProbedChunk>,
-    /// The offset after the last batch of the probe, or 0.
-    pub probed_until: u64,
+    pub probed: VecDeque<ProbedChunk>,
+    pub successor: Option<PlannedStream>,
 }
 
 impl LogBuffer {
@@ -51,57 +45,33 @@ impl LogBuffer {
         }
     }
 
+    pub(super) fn may_preview(&self) -> bool {
+        self.preview_backoff.as_ref().is_some_and(|backoff| backoff.is_over(self.sent.offset()))
+    }
+
     /// Starts a preview at the acknowledged position, if the log is long enough to gain from one.
     pub(crate) fn try_start_preview(&mut self) {
-        let from = self.sent.offset();
-        let is_due = self.preview.is_none()
-            && self.preview_backoff.as_ref().is_some_and(|backoff| backoff.is_over(from))
-            && from + self.buffer.len() as u64 >= CHUNK_BYTES as u64
-            && self.can_change_decoder();
-        if let Some(settings) = self.next_settings().filter(|_| is_due) {
-            self.start_preview(settings, VecDeque::new());
+        let is_long = self.sent.offset() + self.buffer.len() as u64 >= CHUNK_BYTES as u64;
+        if self.preview.is_none() && self.may_preview() && is_long && self.has_more_to_read() {
+            self.start_preview(VecDeque::new());
         }
     }
 
     /// Starts a preview at the acknowledged position, of which the node already holds `probed`.
-    pub(in crate::client) fn start_preview(
-        &mut self,
-        settings: TimeSettings,
-        probed: VecDeque<ProbedChunk>,
-    ) {
-        let last_probed = probed.iter().flat_map(|chunk| &chunk.outline.batches).next_back();
+    pub(in crate::client) fn start_preview(&mut self, probed: VecDeque<ProbedChunk>) {
         self.stream = None;
         self.return_to_backlog();
         self.preview = Some(PreviewState {
             id: None,
             from: self.sent.offset(),
-            settings,
             received: 0,
             // Once the caller has filled the log, only an idle input leaves it short of a chunk.
-            is_idle: self.backlog.bytes.len() < CHUNK_BYTES,
+            is_idle: !self.reads_ahead && self.backlog.bytes.len() < CHUNK_BYTES,
             is_flushed: true,
-            last_batch: Vec::new(),
-            last_start: self.sent.at.clone(),
-            probed_until: last_probed.map_or(0, |batch| batch.end_offset),
+            end: self.sent.decoder_start(),
+            successor: None,
             probed,
         });
-    }
-
-    /// Parses the first event in a log's first chunk. Returns its settings, if a preview can start.
-    pub(crate) fn sample_settings(
-        &self,
-        bytes: &[u8],
-        end: Option<LogEnd>,
-    ) -> Option<TimeSettings> {
-        let options = DecoderOptions { batch_events: 1, ..self.options.clone() };
-        let mut decoder = aligned_decoder(&options, self.sent.at.as_ref());
-        decoder.push(bytes);
-        if end == Some(LogEnd::Whole) {
-            decoder.finish();
-        }
-
-        let time = decoder.next_full_batch()?.merge_time()?;
-        decoder.time_settings().filter(|settings| self.has_plain_clock(Some(time), Some(*settings)))
     }
 
     /// Applies the probe's response to the next chunk, `bytes`. Returns `false` if none is left.
@@ -125,7 +95,7 @@ impl LogBuffer {
             let has_input = self.backlog.bytes.len() > preview.received
                 || self.backlog.end.is_some()
                 || (preview.is_idle && !preview.is_flushed);
-            has_input && self.has_room(in_flight)
+            has_input && preview.successor.is_none() && self.has_room(in_flight)
         })
     }
 
@@ -143,10 +113,9 @@ impl LogBuffer {
         Some(PreviewChunk {
             source: self.source.as_str().into(),
             position: preview.id.map_or_else(
-                || PreviewPosition::Start(self.position()),
+                || PreviewPosition::Start(preview.end.clone()),
                 |preview| PreviewPosition::Continue { preview, offset },
             ),
-            utc_offset_seconds: preview.settings.options(&options).utc_offset_seconds,
             options: options.into(),
             flush: is_last && preview.is_idle,
             end: self.backlog.end.filter(|_| is_last),
@@ -166,17 +135,34 @@ impl LogBuffer {
         preview.received += length;
         let is_last = preview.received == self.backlog.bytes.len();
         preview.is_flushed = is_last && preview.is_idle;
-        preview.last_start = Some(preview.settings.position(&outline.last_start));
+        preview.end.at = Some(outline.end);
 
-        let settings = Some(preview.settings);
         for batch in outline.batches {
-            let BatchOutline { end_offset: offset, events, start_time, latest, kinds } = batch;
+            let BatchOutline {
+                end_offset: offset,
+                events,
+                start_time,
+                latest,
+                settings,
+                clock,
+                kinds,
+            } = batch;
             let start = self.sent.offset() + self.buffer.len() as u64;
             let batch_len = (offset.saturating_sub(start) as usize).min(preview.received);
             preview.received -= batch_len;
-            preview.last_batch = self.backlog.take(batch_len);
-            self.buffer.extend_from_slice(&preview.last_batch);
-            self.ends.push_back(BatchEnd { offset, events, start_time, latest, settings, kinds });
+            self.buffer.extend(self.backlog.take(batch_len));
+
+            let clock = Some(clock);
+            preview.end.clock = clock;
+            self.ends.push_back(BatchEnd {
+                offset,
+                events,
+                start_time,
+                latest,
+                settings,
+                clock,
+                kinds,
+            });
         }
 
         if is_last && self.backlog.end.take().is_some() {
@@ -199,9 +185,7 @@ impl LogBuffer {
             backoff.record(previewed, preview.received as u64);
         }
 
-        self.lookahead = aligned_decoder(&self.options, preview.last_start.as_ref());
-        self.lookahead.push(&preview.last_batch);
-        self.decode_ahead(true);
+        self.lookahead = preview.end.decoder(self.options.clone());
         self.decode_backlog();
         if preview.is_idle {
             self.flush();

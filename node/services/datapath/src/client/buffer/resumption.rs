@@ -1,13 +1,10 @@
 //! Decides when a log that is sent in appends becomes a [stream](crate::client::streaming) again.
 //!
-//! A stream starts with a new decoder, which knows nothing of earlier clock changes. Ending one
-//! wastes the decoding of up to two parts, so it must also be likely to last.
+//! Ending a stream costs round trips and wastes an uploaded chunk, so it must be likely to last.
 
 use super::LogBuffer;
 use crate::limits::{CHUNK_BYTES, STREAM_PART_BYTES};
-use crate::zone::is_near_transition;
 use domain::Timestamp;
-use parsers::TimeSettings;
 use std::ops::Range;
 
 /// The length from which a stream saves more than its end wastes.
@@ -39,26 +36,44 @@ impl StreamBackoff {
     }
 }
 
+/// A stream that starts once the events of the log's preview are acknowledged.
+pub(super) struct PlannedStream {
+    until: Option<Timestamp>,
+}
+
 impl LogBuffer {
+    /// Starts a stream up to the time `until`, as soon as that wastes no previewed events.
+    pub(crate) fn plan_stream(&mut self, until: Option<Timestamp>) {
+        match &mut self.preview {
+            Some(preview) => preview.successor = Some(PlannedStream { until }),
+            None => self.resume_stream(until),
+        }
+    }
+
+    pub(super) fn start_planned_stream(&mut self) {
+        if self.ends.is_empty()
+            && let Some(planned) =
+                self.preview.as_mut().and_then(|preview| preview.successor.take())
+        {
+            self.resume_stream(planned.until);
+        }
+    }
+
     /// Returns whether the records up to the time `until` should be streamed.
     pub(crate) fn can_resume_stream(&self, until: Option<Timestamp>) -> bool {
-        // A stream wastes the events that the preview holds: many after a probe, and for nothing if
-        // it is refused again.
-        let keeps_preview = self.preview.as_ref().is_some_and(|preview| {
-            self.was_stream_refused || self.sent.offset() < preview.probed_until
-        });
+        let keeps_preview = self
+            .preview
+            .as_ref()
+            .is_some_and(|preview| self.was_stream_refused || !preview.probed.is_empty());
         self.reads_ahead
             && !keeps_preview
             && self.backoff.is_over(self.sent.offset())
             && until.is_none_or(|until| self.has_enough_before(until))
-            && self.can_change_decoder()
+            && self.has_more_to_read()
     }
 
-    /// Returns whether more of the log follows, which a node's new decoder would read correctly.
-    pub(super) fn can_change_decoder(&self) -> bool {
-        !self.ended
-            && self.backlog.end.is_none()
-            && self.ends.iter().all(|end| self.has_plain_clock(end.start_time, end.settings))
+    pub(super) const fn has_more_to_read(&self) -> bool {
+        !self.ended && self.backlog.end.is_none()
     }
 
     /// Estimates from the buffered chunk whether a stream up to the time `until` is worthwhile.
@@ -68,20 +83,5 @@ impl LogBuffer {
         let secs_per_chunk = latest.secs() - first.secs() + 1;
         let chunks = (WORTHWHILE_BYTES / CHUNK_BYTES as u64) as i64;
         first.secs() + chunks * secs_per_chunk < until.secs()
-    }
-
-    /// Returns whether a new decoder would give a batch the same year and UTC offset.
-    pub(super) fn has_plain_clock(
-        &self,
-        start_time: Option<Timestamp>,
-        settings: Option<TimeSettings>,
-    ) -> bool {
-        let Some((time, settings)) = start_time.zip(settings) else { return true };
-        let used = settings.options(&self.options);
-        let has_plain_offset = match &self.options.zone {
-            Some(zone) => !is_near_transition(zone, time),
-            None => used.utc_offset_seconds == self.options.utc_offset_seconds,
-        };
-        has_plain_offset && used.reference_year == self.options.reference_year
     }
 }

@@ -4,12 +4,11 @@
 //! These bytes are the *backlog*. When the sender has to decode after all, it fills the buffer from
 //! there, which it can do while a request is in flight.
 
-use super::{LogBuffer, aligned_decoder};
+use super::LogBuffer;
 use crate::limits::CHUNK_BYTES;
 use crate::message::{LogEnd, StreamChunk, StreamProgress, StreamStart};
 use domain::Timestamp;
 use host::{END_BYTES, Fingerprint, read};
-use parsers::Checkpoint;
 use std::collections::VecDeque;
 use std::ops::Range;
 
@@ -40,11 +39,7 @@ impl Backlog {
 pub(super) struct StreamState {
     /// `None` until a node has opened the stream.
     id: Option<u64>,
-    /// The position at which the backlog starts: that of the last acknowledged part. A decoder that
-    /// takes over reads this part first, because a clock change shows only against earlier times.
-    start: Option<Checkpoint>,
-    /// The bytes of the backlog that are acknowledged, and those that the node has received.
-    acknowledged: usize,
+    /// The bytes of the backlog that the node has received.
     received: usize,
     has_room: bool,
     /// The offset at which the stream began.
@@ -76,8 +71,6 @@ impl LogBuffer {
         self.return_to_backlog();
         self.stream = Some(StreamState {
             id: None,
-            start: self.sent.at.clone(),
-            acknowledged: 0,
             received: 0,
             has_room: true,
             from: self.sent.offset(),
@@ -101,7 +94,7 @@ impl LogBuffer {
         StreamStart {
             source: self.source.as_str().into(),
             options: self.options(now).into(),
-            at: self.position(),
+            from: self.sent.decoder_start(),
             until: self.stream.as_ref().and_then(|stream| stream.until),
         }
     }
@@ -134,7 +127,7 @@ impl LogBuffer {
     pub(crate) fn next_stream_chunk(&self) -> Option<(StreamChunk, Vec<u8>)> {
         let stream = self.stream.as_ref()?;
         let room = if stream.has_room { CHUNK_BYTES } else { 0 };
-        let offset = self.sent.offset() + (stream.received - stream.acknowledged) as u64;
+        let offset = self.sent.offset() + stream.received as u64;
         let unsent = self.backlog.bytes.len() - stream.received;
         let mut length = unsent.min(room);
         let mut end = self.backlog.end.filter(|_| length == unsent);
@@ -157,13 +150,13 @@ impl LogBuffer {
         stream.has_room = progress.wants_more;
 
         for receipt in progress.acknowledged {
-            self.backlog.bytes.drain(..stream.acknowledged);
-            stream.received -= stream.acknowledged;
-            stream.start.clone_from(&self.sent.at);
-            stream.acknowledged = self.sent.advance(receipt.outcome).min(stream.received);
+            let length = self.sent.advance(receipt.outcome).min(stream.received);
+            let tail = self.backlog.copy(length.saturating_sub(END_BYTES)..length);
+            self.backlog.bytes.drain(..length);
+            stream.received -= length;
 
-            let tail = stream.acknowledged.saturating_sub(END_BYTES)..stream.acknowledged;
-            self.sent.tail = Fingerprint::from_tail(&self.backlog.copy(tail));
+            self.sent.tail = Fingerprint::from_tail(&tail);
+            self.sent.clock = Some(receipt.clock);
             self.kinds.add(receipt.kinds);
         }
 
@@ -175,24 +168,26 @@ impl LogBuffer {
     /// Ends a stream that cannot go on, and postpones the next until its obstacle has passed.
     pub(crate) fn fall_back(&mut self) {
         let Some(stream) = &self.stream else { return };
-        let unacknowledged = (stream.received - stream.acknowledged) as u64;
         self.was_stream_refused = stream.id.is_none();
-        self.backoff.record(stream.from..self.sent.offset(), unacknowledged);
-        self.stop_streaming();
+        self.backoff.record(stream.from..self.sent.offset(), stream.received as u64);
+        if self.may_preview() && !self.backlog.bytes.is_empty() {
+            self.start_preview(VecDeque::new());
+        } else {
+            self.stop_streaming();
+        }
     }
 
     /// Decodes the log here from now on, starting at its acknowledged position.
     pub(crate) fn stop_streaming(&mut self) {
-        let Some(stream) = self.stream.take() else { return };
-        let last_part = self.backlog.take(stream.acknowledged);
+        if self.stream.take().is_none() {
+            return;
+        }
         if self.backlog.bytes.is_empty() && self.backlog.end.take().is_some() {
             self.ended = true;
             return;
         }
 
-        self.lookahead = aligned_decoder(&self.options, stream.start.as_ref());
-        self.lookahead.push(&last_part);
-        self.decode_ahead(true);
+        self.lookahead = self.sent.decoder_start().decoder(self.options.clone());
         self.decode_backlog();
     }
 

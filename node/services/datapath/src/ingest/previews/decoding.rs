@@ -1,18 +1,18 @@
 //! Decodes the chunks of a preview into batches that can be appended one by one.
 //!
-//! The sender must be able to resend any batch raw, and to continue after it with a new decoder. So
-//! every batch has to fit into a request, have the time settings of the first, and contain an event
-//! against which a later clock change shows. Anything else ends the preview.
+//! The sender must be able to resend any batch raw, so one that would not fit into a request ends
+//! the preview.
 
-use crate::ingest::{Decoded, noting_decoder, untyped_counts};
-use crate::limits::{CHUNK_BYTES, MAX_PART_EVENTS, PART_BYTES};
-use crate::message::{BatchOutline, LogEnd, quarantine_samples};
-use crate::zone::is_near_transition;
+use crate::ingest::{Decoded, untyped_counts, with_notes, within_limits};
+use crate::limits::{CHUNK_BYTES, MAX_OUTLINE_BATCHES, PART_BYTES};
+use crate::message::{BatchOutline, DecoderStart, LogEnd, quarantine_samples};
 use archive::PositionedBatch;
 use domain::Event;
 use domain::limits::MAX_BATCH_EVENTS;
 use flow_control::reorder::{OrderCheck, OrderVerdict};
-use parsers::{Checkpoint, Decoder, DecoderOptions, RecordNotes, Rejection, TimeSettings};
+use parsers::{
+    Checkpoint, ClockState, Decoder, DecoderOptions, RecordNotes, Rejection, TimeSettings,
+};
 use pipeline::parallel_decoding;
 use pipeline::reader::QuarantineSample;
 use std::slice;
@@ -23,6 +23,8 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 pub(super) struct HeldBatch {
     pub positioned: PositionedBatch,
     pub end: Checkpoint,
+    pub clock: ClockState,
+    settings: Option<TimeSettings>,
     weight: usize,
     rejections: Vec<Rejection>,
     samples: Vec<QuarantineSample>,
@@ -38,6 +40,8 @@ impl HeldBatch {
             events: batch.events.len(),
             start_time: batch.merge_time(),
             latest: batch.latest(),
+            settings: self.settings,
+            clock: self.clock,
             kinds: untyped_counts(slice::from_ref(&self.positioned)),
         }
     }
@@ -53,10 +57,6 @@ impl HeldBatch {
 
 pub(super) struct PreviewDecoder {
     decoder: Decoder,
-    options: DecoderOptions,
-    /// The offset of local times that the sender assumes.
-    utc_offset_seconds: i32,
-    first_settings: Option<TimeSettings>,
     /// The offset after the last byte received.
     received: u64,
     is_flushing: bool,
@@ -67,15 +67,11 @@ pub(super) struct PreviewDecoder {
 }
 
 impl PreviewDecoder {
-    pub fn new(options: DecoderOptions, at: Option<&Checkpoint>, utc_offset_seconds: i32) -> Self {
-        let mut decoder = noting_decoder(options.clone(), at);
-        decoder.align_batches();
+    pub fn new(options: DecoderOptions, from: &DecoderStart) -> Self {
+        let decoder = with_notes(from.decoder(within_limits(options)));
         Self {
             received: decoder.checkpoint().offset,
             decoder,
-            options,
-            utc_offset_seconds,
-            first_settings: None,
             is_flushing: false,
             reported_samples: 0,
             order: None,
@@ -125,13 +121,12 @@ impl PreviewDecoder {
         let mut batches = Vec::new();
         let mut start = self.checkpoint().offset;
         while let Some(batch) = self.decoder.next_batch(self.is_flushing) {
-            let positioned = PositionedBatch { batch, start };
-            start = positioned.batch.end_offset;
-            // The outlines must fit into a response.
-            if batches.len() == MAX_PART_EVENTS || !self.accept(&positioned) {
+            let end = batch.end_offset;
+            if batches.len() == MAX_OUTLINE_BATCHES || end - start > PART_BYTES as u64 {
                 return None;
             }
-            batches.push(self.hold(positioned, memory)?);
+            batches.push(self.hold(PositionedBatch { batch, start }, memory)?);
+            start = end;
         }
 
         // The notes on the unfinished batch are not charged to `memory`.
@@ -154,22 +149,12 @@ impl PreviewDecoder {
         check.verdict()
     }
 
-    fn accept(&mut self, PositionedBatch { batch, start }: &PositionedBatch) -> bool {
-        let Some((time, settings)) = batch.merge_time().zip(self.decoder.time_settings()) else {
-            return false;
-        };
-        batch.end_offset - start <= PART_BYTES as u64
-            && settings == *self.first_settings.get_or_insert(settings)
-            && settings.options(&self.options).utc_offset_seconds == self.utc_offset_seconds
-            && !self.options.zone.as_ref().is_some_and(|zone| is_near_transition(zone, time))
-    }
-
     /// Adds the decoder's notes to the batch that it has just returned, if `memory` allows.
     fn hold(&mut self, positioned: PositionedBatch, memory: &Arc<Semaphore>) -> Option<HeldBatch> {
         let PositionedBatch { batch, start } = &positioned;
         let rejections = self.decoder.take_rejections();
         // The notes on many rejected records stay compact only if a request is decoded at once.
-        if rejections.len() > batch.events.len() {
+        if rejections.len() > MAX_BATCH_EVENTS {
             return None;
         }
 
@@ -189,6 +174,8 @@ impl PreviewDecoder {
         Some(HeldBatch {
             positioned,
             end: self.checkpoint().clone(),
+            clock: self.decoder.clock_state(),
+            settings: self.decoder.time_settings(),
             weight,
             rejections,
             samples,
@@ -205,7 +192,8 @@ mod tests {
     #[tokio::test]
     async fn held_batches_take_memory_until_they_are_dropped() {
         let decode = async |memory: &Arc<Semaphore>| {
-            let mut decoder = PreviewDecoder::new(DecoderOptions::default(), None, 0);
+            let mut decoder =
+                PreviewDecoder::new(DecoderOptions::default(), &DecoderStart::default());
             decoder.push(b"{\"ts\":1767600000.0,\"a\":1}\n", Some(LogEnd::Whole)).await?;
             decoder.take_batches(memory)
         };

@@ -128,7 +128,7 @@ async fn analyze(
     turn: Turn,
 ) -> Option<DurablePart> {
     let Destination { sender, source, site, target } = destination;
-    let Part { batches, rejections, records, notes, mut outcome } = part;
+    let Part { batches, rejections, records, notes, mut outcome, clock } = part;
     let kinds = untyped_counts(&batches);
     let tally = tally(&batches, &rejections, &kinds, &ingest.rules.current());
     drop(rejections);
@@ -158,7 +158,7 @@ async fn analyze(
             return None;
         }
     }
-    Some(DurablePart { receipt: PartReceipt { outcome, kinds }, tally, records })
+    Some(DurablePart { receipt: PartReceipt { outcome, clock, kinds }, tally, records })
 }
 
 /// Returns the events from the offset `from` on, in batches that span the whole range of the part.

@@ -1,20 +1,17 @@
 //! Decodes the bytes of a stream, and groups the batches into *parts* that are committed together.
 //!
-//! The decoder *stops* at anything that a sender handles with a decoder of its own: a record that
-//! is too long for a request, a batch that must be merged with another log, or a change of the year
-//! or UTC offset. A position cannot express such a change, so a sender that took over after one
-//! would misread the times that follow.
+//! The decoder *stops* at a record that is too long for a request, and before a batch that must be
+//! merged with another log.
 
-use crate::ingest::{acknowledged, noting_decoder};
+use crate::ingest::{acknowledged, with_notes, within_limits};
 use crate::limits::{
     CHUNK_BYTES, MAX_APPEND_BYTES, MAX_APPEND_WEIGHT, MAX_PART_EVENTS, STREAM_PART_BYTES,
 };
-use crate::message::{AppendOutcome, LogEnd};
-use crate::zone::is_near_transition;
+use crate::message::{AppendOutcome, DecoderStart, LogEnd};
 use archive::PositionedBatch;
+use domain::Timestamp;
 use domain::limits::MAX_BATCH_EVENTS;
-use domain::{EventBatch, Timestamp};
-use parsers::{Checkpoint, Decoder, DecoderOptions, Parsers, RecordNotes, Rejection};
+use parsers::{Checkpoint, ClockState, Decoder, DecoderOptions, Parsers, RecordNotes, Rejection};
 use pipeline::parallel_decoding;
 use std::collections::BTreeMap;
 
@@ -27,6 +24,15 @@ pub(super) struct Part {
     pub notes: RecordNotes,
     /// The acknowledgement, without the analyzing node.
     pub outcome: AppendOutcome,
+    pub clock: ClockState,
+}
+
+/// The state of the decoder after the last batch of a part.
+struct PartEnd {
+    at: Checkpoint,
+    clock: ClockState,
+    /// The number of quarantine samples since the start of the stream.
+    samples: usize,
 }
 
 /// The batches that do not fill a part yet.
@@ -34,18 +40,29 @@ pub(super) struct Part {
 struct OpenPart {
     batches: Vec<PositionedBatch>,
     rejections: Vec<Rejection>,
+    notes: RecordNotes,
+    end: Option<PartEnd>,
     bytes: u64,
     events: usize,
     weight: usize,
 }
 
 impl OpenPart {
-    fn push(&mut self, positioned: PositionedBatch) {
+    /// Adds the batch that `decoder` has just returned.
+    fn push(&mut self, positioned: PositionedBatch, decoder: &mut Decoder) {
         let PositionedBatch { batch, start } = &positioned;
         self.bytes += batch.end_offset - start;
         self.events += batch.events.len();
         self.weight += batch.events.iter().map(parsers::weight).sum::<usize>();
         self.batches.push(positioned);
+        self.rejections.extend(decoder.take_rejections());
+        self.notes.append(decoder.take_notes());
+
+        self.end = Some(PartEnd {
+            at: decoder.checkpoint().clone(),
+            clock: decoder.clock_state(),
+            samples: decoder.quarantine().records.len(),
+        });
     }
 
     const fn is_full(&self) -> bool {
@@ -68,9 +85,7 @@ enum State {
 
 pub(super) struct StreamDecoder {
     decoder: Decoder,
-    options: DecoderOptions,
-    /// The offset of local times. In a named zone, the first event determines it.
-    utc_offset_seconds: Option<i32>,
+    parsers: Parsers,
     /// The time from which batches must be merged with another log.
     until: Option<Timestamp>,
     state: State,
@@ -82,14 +97,13 @@ pub(super) struct StreamDecoder {
 }
 
 impl StreamDecoder {
-    pub fn new(options: DecoderOptions, at: Option<&Checkpoint>, until: Option<Timestamp>) -> Self {
-        let mut decoder = noting_decoder(options.clone(), at);
-        decoder.align_batches();
+    pub fn new(options: DecoderOptions, from: &DecoderStart, until: Option<Timestamp>) -> Self {
+        let parsers = options.parsers.clone();
+        let decoder = with_notes(from.decoder(within_limits(options)));
         Self {
             received: decoder.checkpoint().offset,
             decoder,
-            utc_offset_seconds: options.zone.is_none().then_some(options.utc_offset_seconds),
-            options,
+            parsers,
             until,
             state: State::WantsMore,
             open: OpenPart::default(),
@@ -102,7 +116,7 @@ impl StreamDecoder {
     }
 
     pub const fn parsers(&self) -> &Parsers {
-        &self.options.parsers
+        &self.parsers
     }
 
     pub fn wants_more(&self) -> bool {
@@ -146,19 +160,21 @@ impl StreamDecoder {
             let is_overdue = pending >= MAX_APPEND_BYTES as u64;
 
             match self.decoder.next_batch(is_ending || is_overdue) {
-                Some(batch) if !self.accept(&batch) => self.stop(),
+                Some(batch) if self.until.is_some() && batch.merge_time() >= self.until => {
+                    self.stop();
+                    return self.close_part();
+                }
                 Some(batch) => {
                     // Notes on rejected records can take many times their size.
                     let is_long = batch.end_offset - start > CHUNK_BYTES as u64;
-                    self.open.push(PositionedBatch { batch, start });
-                    self.open.rejections.extend(self.decoder.take_rejections());
+                    self.open.push(PositionedBatch { batch, start }, &mut self.decoder);
                     if is_long || self.open.is_full() {
-                        return Some(self.close_part());
+                        return self.close_part();
                     }
                 }
                 None if is_ending || is_overdue => {
                     self.stop();
-                    return (!self.open.batches.is_empty()).then(|| self.close_part());
+                    return self.close_part();
                 }
                 None => self.state = State::WantsMore,
             }
@@ -166,29 +182,22 @@ impl StreamDecoder {
         None
     }
 
-    /// Returns whether the stream may continue with the batch that was just decoded.
-    fn accept(&mut self, batch: &EventBatch) -> bool {
-        let Some((time, settings)) = batch.merge_time().zip(self.decoder.time_settings()) else {
-            return true;
-        };
-        let used = settings.options(&self.options);
-        let expected_offset = *self.utc_offset_seconds.get_or_insert(used.utc_offset_seconds);
+    /// Returns the open part, unless it is empty.
+    fn close_part(&mut self) -> Option<Part> {
+        let OpenPart { batches, rejections, notes, end, events, .. } =
+            std::mem::take(&mut self.open);
+        let PartEnd { at, clock, samples } = end?;
 
-        used.reference_year == self.options.reference_year
-            && used.utc_offset_seconds == expected_offset
-            && !self.options.zone.as_ref().is_some_and(|zone| is_near_transition(zone, time))
-            && self.until.is_none_or(|until| time < until)
-    }
-
-    fn close_part(&mut self) -> Part {
-        // The decoder lists its samples from the start of the stream.
+        // The decoder may be one batch past the part.
         let mut outcome = acknowledged(&self.decoder, BTreeMap::new());
+        outcome.counts = at.counts;
+        outcome.at = Some(at);
+        outcome.quarantined.truncate(samples);
         outcome.quarantined.drain(..self.reported_samples);
         self.reported_samples += outcome.quarantined.len();
 
-        let OpenPart { batches, rejections, events, .. } = std::mem::take(&mut self.open);
         let records = (events + rejections.len()) as u64;
-        Part { batches, rejections, records, notes: self.decoder.take_notes(), outcome }
+        Some(Part { batches, rejections, records, notes, outcome, clock })
     }
 }
 
@@ -198,7 +207,8 @@ mod tests {
 
     #[tokio::test]
     async fn stopped_decoder_stays_in_step_with_the_sender() {
-        let mut decoder = StreamDecoder::new(DecoderOptions::default(), None, None);
+        let mut decoder =
+            StreamDecoder::new(DecoderOptions::default(), &DecoderStart::default(), None);
         decoder.push(b"one\n", None).await;
         decoder.stop();
         decoder.push(b"two\n", None).await;
@@ -211,7 +221,8 @@ mod tests {
             format!("{{\"ts\":{}.0,\"a\":1}}\n", 1_767_600_000 + 60 * minute) + &"?\n".repeat(1_000)
         };
         let text: String = (0..9).map(batch).collect();
-        let mut decoder = StreamDecoder::new(DecoderOptions::default(), None, None);
+        let mut decoder =
+            StreamDecoder::new(DecoderOptions::default(), &DecoderStart::default(), None);
         decoder.push(text.as_bytes(), Some(LogEnd::Whole)).await;
 
         let parts = std::iter::from_fn(|| decoder.next_part());
