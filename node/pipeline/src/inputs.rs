@@ -16,7 +16,7 @@ mod sorter;
 pub use error::{Error, reason};
 pub use peek::start_time;
 pub use resume::follow_position;
-pub use sorter::{ReverseStep, Sorter};
+pub use sorter::{BatchSorter, ReverseStep, SortStep, Sorter};
 
 use crate::missing_fields::FieldCounts;
 use crate::recognition::UntypedCounts;

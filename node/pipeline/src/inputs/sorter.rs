@@ -1,6 +1,9 @@
 //! Sorts an input's records by time, within a bounded buffer or by rereading the file from its end.
 
+mod batches;
 mod reverse;
+
+pub use batches::{BatchSorter, SortStep};
 
 use super::Error;
 use domain::{EventBatch, SourceId};
