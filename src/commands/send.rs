@@ -256,7 +256,7 @@ impl LogReport {
             "read": counts.read, "events": counts.events, "earlier": log.earlier, "judged": scored,
             "left_out": log.duplicates, "quarantined": counts.quarantined,
             "comments": counts.comments, "judged_by": scored_by, "repeated": log.retries,
-            "error": log.error,
+            "parsed_locally": log.parsed_locally, "error": log.error,
             "unrecognised": unrecognised.into_iter().flatten().collect::<BTreeMap<_, _>>(),
         })
     }

@@ -65,6 +65,7 @@ mod selection;
 mod send;
 mod simulation;
 mod sites;
+mod sorting;
 mod source_status;
 mod storage_faults;
 mod streams;

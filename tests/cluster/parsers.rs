@@ -102,7 +102,7 @@ fn check_rule_for_added_parser(cluster: &Cluster) {
     assert_eq!(tested["matches"], 1, "{tested}");
 }
 
-/// The sender parses such a log itself, and its role cannot read documents.
+/// Sorting needs the cluster's parsers, and the sender's role cannot read documents.
 fn check_unsorted_log_is_masked(cluster: &Cluster) {
     let dir = cluster.dir();
     cluster.run("ca issue agent --operator --role shipper --folder watchfire-cluster");

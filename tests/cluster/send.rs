@@ -151,8 +151,38 @@ fn interleaved_logs_are_analyzed_and_archived_once() {
     let result = cluster.json(&format!("send even.log odd.log {options}"));
     for name in names {
         assert_eq!(result[name]["judged"], 2_000, "{result}");
+        assert_eq!(result[name]["parsed_locally"], 0, "{result}");
     }
+    let again = cluster.json(&format!("send even.log odd.log --again {options}"));
+    assert_eq!(again["even.log"]["parsed_locally"], 0, "{again}");
     assert_records(cluster.dir(), 4_000);
+}
+
+#[test]
+fn wide_table_is_parsed_only_by_the_node() {
+    let cluster = Cluster::start_in(Layout::one_region(3), |_| {});
+    let names: String = (0..200).map(|n| format!(",column_{n}")).collect();
+    let rows = format!("2026-01-10T10:00:00Z,10.4.5.6{}\n", ",1".repeat(200)).repeat(5_000);
+    fs::write(cluster.dir().join("wide.csv"), format!("time,src_ip{names}\n{rows}")).unwrap();
+
+    let result = cluster.json("send wide.csv --durability region --output json");
+    assert_eq!(result["wide.csv"]["judged"], 5_000, "{result}");
+    assert_eq!(result["wide.csv"]["parsed_locally"], 0, "{result}");
+}
+
+#[test]
+fn resumed_log_stays_in_the_new_year() {
+    let cluster = Cluster::start_in(Layout::one_region(3), |_| {});
+    let lines =
+        ["Dec 31", "Jan  1", "Jan  2"].map(|day| format!("{day} 10:00:00 gate cron[1]: ran\n"));
+    for count in [2, 3] {
+        fs::write(cluster.dir().join("cron.log"), lines[..count].concat()).unwrap();
+        cluster.run("send cron.log --year 2025");
+    }
+
+    assert_records(cluster.dir(), 3);
+    let found = cluster.run("search * --output json");
+    assert!(found.contains("2026-01-02T10:00:00"), "{found}");
 }
 
 #[test]

@@ -250,7 +250,7 @@ pub enum OrderVerdict {
     InOrder {
         buffered_bytes: usize,
     },
-    MayNeedSorting,
+    Unsorted,
 }
 
 /// The lookahead of a [`ReorderBuffer`], for a caller that holds the batches itself.
@@ -286,13 +286,16 @@ impl OrderCheck {
         self.is_complete = !self.is_full();
     }
 
-    /// Returns `None` while the log is in order so far, and the lookahead has not ended.
+    /// Returns `None` until the lookahead has ended.
     pub fn verdict(&self) -> Option<OrderVerdict> {
+        if !self.is_complete && !self.is_full() {
+            return None;
+        }
         if self.evidence.order(self.is_complete) != LogOrder::Chronological {
-            return Some(OrderVerdict::MayNeedSorting);
+            return Some(OrderVerdict::Unsorted);
         }
         let buffered_bytes = self.bytes - self.first_batch_bytes.unwrap_or(0);
-        (self.is_complete || self.is_full()).then_some(OrderVerdict::InOrder { buffered_bytes })
+        Some(OrderVerdict::InOrder { buffered_bytes })
     }
 }
 
@@ -403,7 +406,7 @@ mod tests {
             let expected = if buffer.log_order() == Some(LogOrder::Chronological) {
                 OrderVerdict::InOrder { buffered_bytes: buffer.buffered_bytes() }
             } else {
-                OrderVerdict::MayNeedSorting
+                OrderVerdict::Unsorted
             };
             prop_assert_eq!(check.verdict(), Some(expected));
         }

@@ -1,20 +1,21 @@
 //! One input of the log shipper, and the log currently being sent from it.
 //!
 //! A followed input yields a new log, or segment, at each rotation. A file that is out of order is
-//! sent twice: a sorted pass has its events analyzed in time order, and then the file follows as it
-//! is, only to be counted. The cluster's ledger lists the byte ranges that it has analyzed.
+//! first analyzed in a [sorted pass](super::sorting). The cluster's ledger lists the byte ranges
+//! that it has analyzed.
 //!
 //! The shipper repeatedly calls `fill` and sends from `log`, and calls `finish` when a log is done.
 //! A *position* is the saved offset up to which the cluster has acknowledged a log.
 
+mod sorted_pass;
+
 use super::retained_text::RetainedText;
-use super::sorting::{Probe, SortedPass, SortingReader, UnpackedInput};
+use super::sorting::SortedPass;
 use super::{Error, ShipOutcome, ShipperContext, run_blocking};
 use crate::adapters::positions::{LogPosition, PinnedPath, is_growing};
 use crate::adapters::spool;
 use admin::SourceProgress;
 use datapath::client::{IngestClient, LogBuffer, SendProgress};
-use flow_control::reorder::OrderVerdict;
 use host::follow::{POLL_INTERVAL, Step};
 use host::{ByteSource, Follower, InputLocation, Packing, Segment};
 use platform::task::JoinHandle;
@@ -100,6 +101,7 @@ impl ActiveLog {
         let from = position.at.offset;
         let sent = SendProgress {
             at: (from > 0).then(|| position.at.clone()),
+            clock: position.clock,
             counts: position.at.counts,
             ..SendProgress::default()
         };
@@ -121,6 +123,7 @@ impl ActiveLog {
     fn save_position(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
         if let Some(at) = &self.log.sent.at {
             self.position.advance(at, self.log.sent.tail);
+            self.position.clock = self.log.sent.clock;
         }
         if let Some(segment) = &self.segment {
             self.position.followed = Some(segment.checkpoint(self.position.at.offset));
@@ -261,88 +264,17 @@ impl Feed {
         }
     }
 
-    /// Starts a sorted pass if this is a file that is out of order. The buffers of all files may
-    /// take `limit` more bytes; returns how many this one takes.
-    pub async fn sort(
-        &mut self,
-        ctx: &mut ShipperContext,
-        client: &mut IngestClient<'_>,
-        limit: usize,
-    ) -> Result<usize, Error> {
-        let (Some(file), Some(current)) = (&self.file, &mut self.current) else { return Ok(0) };
-
-        // The cluster recognizes resent records only in the order in which they were first sent. If
-        // it has analyzed some beyond `from`, a new sorted pass would count them twice.
-        let is_resumed = current.position.sorting.is_some_and(|plan| plan.start == current.from);
-        if !is_resumed && current.before.end.max(current.log.sorted_until) > current.from {
-            return Ok(0);
-        }
-
-        let options = &ctx.config.options;
-        let opened = SortingReader::open(file, &current.position, options, limit, &ctx.text_budget);
-        let Some(mut reader) = opened.await? else { return Ok(0) };
-        // An interrupted pass must be finished, whatever a node makes of the file.
-        let verdict = if is_resumed {
-            OrderVerdict::MayNeedSorting
-        } else {
-            reader.ask_node(client, &mut current.log).await?
-        };
-
-        let (probe, buffered) = reader.probe(file, &current.position.source, verdict).await?;
-        match probe {
-            Probe::Unsorted(pass) => {
-                current.position.sorting = Some(pass.plan());
-                current.save_position(ctx)?;
-                self.sorting = Some(pass);
-            }
-            Probe::InOrder(unpacked) => self.reuse(unpacked),
-        }
-        Ok(buffered)
-    }
-
-    /// Replaces the feed's own input, which is still at its start, with that of the sorter.
-    fn reuse(&mut self, unpacked: Option<Box<UnpackedInput>>) {
-        if let Some(unpacked) = unpacked
-            && let Some(Reader::Once(source, _)) = &mut self.reader
-        {
-            *source = unpacked.rest;
-            self.retained = Some(unpacked.text);
-        }
-    }
-
-    pub fn sort_buffer_bytes(&self) -> usize {
-        self.sorting.as_deref().map_or(0, SortedPass::buffered_bytes)
-    }
-
-    /// Ends a sorted pass whose events are all acknowledged, and returns whether there was one.
-    pub async fn end_sorting(&mut self, client: &mut IngestClient<'_>) -> Result<bool, Error> {
-        let done = self.sorting.as_mut().filter(|pass| pass.buffer.is_done());
-        let Some((pass, current)) = done.zip(self.current.as_mut()) else { return Ok(false) };
-        let range = pass.range(&current.log.source);
-        client.mark_analyzed(range.clone()).await?;
-
-        self.outcome.retries += pass.buffer.sent.retries;
-        current.log.sent.analyzed_by = std::mem::take(&mut pass.buffer.sent.analyzed_by);
-        current.log.sorted_until = range.end;
-        current.position.sorted_until = range.end;
-        let unpacked = pass.take_unpacked();
-        self.reuse(unpacked);
-        self.sorting = None;
-        Ok(true)
-    }
-
     /// Returns whether the next records have already been analyzed in sorted order.
     pub fn is_repeating(&self) -> bool {
         self.current.as_ref().is_some_and(|current| current.log.is_repeating())
     }
 
-    /// Returns the bytes to show as done. Each pass over an unsorted file counts half.
+    /// Returns the bytes to show as done. Records that are sent twice count half each time.
     pub fn progress(&self) -> u64 {
         let Some(log) = self.current.as_ref().map(|current| &current.log) else { return 0 };
         let sent = log.sent.offset();
-        // Only the end of the pass's range is used, so it needs no source name.
         match &self.sorting {
-            Some(pass) => pass.range("").end.midpoint(sent),
+            Some(pass) => pass.estimated_offset(),
             None if log.sorted_until > sent => log.sorted_until.midpoint(sent),
             None => sent,
         }
@@ -354,9 +286,14 @@ impl Feed {
     }
 
     /// Reads until there is enough to send or no more data is available.
-    pub async fn fill(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
-        if let Some(pass) = &mut self.sorting {
-            return pass.fill().await;
+    pub async fn fill(
+        &mut self,
+        ctx: &mut ShipperContext,
+        client: &mut IngestClient<'_>,
+        on_progress: &mut impl FnMut(u64),
+    ) -> Result<(), Error> {
+        if self.sorting.is_some() {
+            return self.fill_sorted(ctx, client, on_progress).await;
         }
 
         while !self.exhausted
@@ -478,6 +415,16 @@ impl Feed {
         }
     }
 
+    /// Ends this input, if `error` concerns only its file. Returns any other error.
+    pub async fn fail(&mut self, ctx: &mut ShipperContext, error: Error) -> Result<(), Error> {
+        if !matches!(error, Error::Rotated | Error::Read(_) | Error::LongName) {
+            return Err(error);
+        }
+        self.outcome.error = Some(error.to_string());
+        self.exhausted = true;
+        self.finish(ctx).await
+    }
+
     pub fn back_off(&mut self, ctx: &ShipperContext, error: &Error) {
         self.warn_once(ctx, Some(error.to_string()));
         self.idle_until = ctx.now() + POLL_INTERVAL;
@@ -495,7 +442,12 @@ impl Feed {
     pub fn save_position(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
         self.saved_at = ctx.now();
         self.dirty = false;
-        self.current.as_mut().map_or(Ok(()), |current| current.save_position(ctx))
+        let Some(current) = &mut self.current else { return Ok(()) };
+        if let Some(pass) = &self.sorting {
+            current.position.sorting = Some(pass.plan());
+            current.position.sort_progress.clone_from(&pass.progress);
+        }
+        current.save_position(ctx)
     }
 
     /// Closes the current log, and adds its counts to the outcome.

@@ -5,7 +5,7 @@
 //! Start with [`LogShipper`]. [`LogFollowService`] runs it inside a node.
 //!
 //! A *feed* is one open input, and a *round* sends the earliest records of all feeds. A file that
-//! is out of order takes two *passes*: its events are analyzed in time order, and then the feed
+//! is out of order is analyzed in a *sorted pass*. If no node could sort it, the feed then
 //! *repeats* the file as it is, so that the records are counted and archived.
 
 pub mod adapters;
@@ -60,14 +60,16 @@ pub enum Error {
     Read(#[from] ReadError),
     #[error(transparent)]
     Follow(#[from] follow::Error),
-    #[error(transparent)]
-    Sorting(#[from] pipeline::inputs::Error),
     #[error("cannot delete the spool's rotated file; allow the node to write there: {0}")]
     Spool(std::io::Error),
     #[error("internal error: the log reader panicked; please report this")]
     Panicked,
-    #[error("the file was rotated while it was being opened: run the command again")]
+    #[error("the file was rotated while it was being read: run the command again")]
     Rotated,
+    #[error("interrupted")]
+    Interrupted,
+    #[error("the source name is too long for an unsorted file: set a shorter one with --source")]
+    LongName,
     #[error("a pipe needs a source name: set one with --source")]
     UnnamedPipe,
     /// The source name is already in use, and there is no saved position for it.
@@ -123,6 +125,8 @@ pub struct ShipOutcome {
     /// A sample of quarantined records.
     pub quarantined: Vec<QuarantineSample>,
     pub retries: u64,
+    /// Events that the sender had to parse too.
+    pub parsed_locally: u64,
     pub kinds: UntypedCounts,
     pub error: Option<String>,
 }
@@ -144,6 +148,7 @@ impl ShipOutcome {
         self.counts.add(&sent.counts);
         self.earlier += earlier;
         self.retries += sent.retries;
+        self.parsed_locally += log.parsed_locally;
         for (node, events) in sent.analyzed_by {
             *self.analyzed_by.entry(node).or_default() += events;
         }
@@ -176,8 +181,8 @@ struct ShipperContext {
     names: BTreeMap<u64, String>,
     /// Whether the logs go to a site, which older releases lack.
     has_site: bool,
-    /// Whether the cluster's parsers are loaded. Sorting parses the records here, so without these
-    /// parsers it would skip their masking of fields.
+    /// Whether the cluster's parsers are loaded. Sorting may parse the records here, and without
+    /// these parsers it would skip their masking of fields.
     has_parsers: bool,
     discovered_at: Duration,
     /// Whether the last round made no progress.
@@ -362,7 +367,7 @@ impl LogShipper {
         }
 
         if *stop.borrow() && !self.ctx.config.follow {
-            self.fail_all("interrupted");
+            self.fail_all(&Error::Interrupted.to_string());
         }
         for mut feed in std::mem::take(&mut self.open) {
             feed.finish(&mut self.ctx).await?;
@@ -399,9 +404,15 @@ impl LogShipper {
         stop: &mut watch::Receiver<bool>,
         on_progress: &mut impl FnMut(ShipProgress<'_>),
     ) -> Result<bool, Error> {
-        self.open(client).await;
+        let done = self.bytes_done();
+        let mut on_sort_progress =
+            |bytes: u64| on_progress(ShipProgress { bytes: done + bytes, stall_reason: None });
+        self.open(client, stop, &mut on_sort_progress).await;
+        if *stop.borrow() {
+            return Ok(true);
+        }
         tokio::select! {
-            filled = self.fill() => filled?,
+            filled = self.fill(client, &mut on_sort_progress) => filled?,
             _ = stop.changed() => return Ok(true),
         }
         let is_changed = tokio::select! {
@@ -472,17 +483,27 @@ impl LogShipper {
             self.remove_feed(indices[index]);
         }
 
-        let open = self.open.iter().map(Feed::progress);
-        let bytes = self.outcomes.iter().map(|outcome| outcome.offset).chain(open).sum();
+        let bytes = self.bytes_done();
         on_progress(ShipProgress { bytes, stall_reason: round.retry_reason.as_deref() });
         Ok(())
     }
 
+    fn bytes_done(&self) -> u64 {
+        let open = self.open.iter().map(Feed::progress);
+        self.outcomes.iter().map(|outcome| outcome.offset).chain(open).sum()
+    }
+
     /// Opens as many of the waiting inputs as can be merged.
-    async fn open(&mut self, client: &mut IngestClient<'_>) {
+    async fn open(
+        &mut self,
+        client: &mut IngestClient<'_>,
+        stop: &mut watch::Receiver<bool>,
+        on_progress: &mut impl FnMut(u64),
+    ) {
         let max_open = if self.ctx.config.sequential { 1 } else { MAX_MERGED_INPUTS };
         let mut buffered: usize = self.open.iter().map(Feed::sort_buffer_bytes).sum();
         while self.open.len() < max_open
+            && !*stop.borrow()
             && let Some(input) = self.waiting.pop_front()
         {
             let busy = self.open.iter().filter_map(Feed::source).map(ToOwned::to_owned).collect();
@@ -492,7 +513,12 @@ impl LogShipper {
                 };
                 if self.ctx.has_parsers {
                     let limit = MAX_REORDER_BYTES.saturating_sub(buffered);
-                    buffered += feed.sort(&mut self.ctx, client, limit).await?;
+                    let sorting = feed.sort(&mut self.ctx, client, limit, on_progress);
+                    // Filling a sort buffer takes long under a low quota.
+                    tokio::select! {
+                        taken = sorting => buffered += taken?,
+                        Ok(()) = stop.changed() => {}
+                    }
                 }
                 Ok::<_, Error>(Some(feed))
             };
@@ -506,12 +532,17 @@ impl LogShipper {
     }
 
     /// Refills the feeds that have too little to send.
-    async fn fill(&mut self) -> Result<(), Error> {
+    async fn fill(
+        &mut self,
+        client: &mut IngestClient<'_>,
+        on_progress: &mut impl FnMut(u64),
+    ) -> Result<(), Error> {
         let now = self.ctx.now();
         for feed in self.open.iter_mut().filter(|feed| feed.idle_until <= now) {
-            match feed.fill(&mut self.ctx).await {
+            match feed.fill(&mut self.ctx, client, on_progress).await {
                 Err(error) if self.ctx.config.follow => feed.back_off(&self.ctx, &error),
-                filled => filled?,
+                Err(error) => feed.fail(&mut self.ctx, error).await?,
+                Ok(()) => {}
             }
         }
         Ok(())
@@ -523,10 +554,13 @@ impl LogShipper {
         let mut is_changed = false;
         while index < self.open.len() {
             let feed = &mut self.open[index];
-            if feed.end_sorting(client).await? {
-                is_changed = true;
-            } else if feed.log().is_some_and(|log| log.is_done()) {
-                feed.finish(&mut self.ctx).await?;
+            match feed.end_sorting(client).await {
+                Ok(true) => is_changed = true,
+                Ok(false) if feed.log().is_some_and(|log| log.is_done()) => {
+                    feed.finish(&mut self.ctx).await?
+                }
+                Ok(false) => {}
+                Err(error) => feed.fail(&mut self.ctx, error).await?,
             }
             if feed.is_finished() {
                 self.remove_feed(index);

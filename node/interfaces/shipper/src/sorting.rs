@@ -1,355 +1,352 @@
-//! Reads a finished file that is out of order with the sorter of `detect`, and buffers its events
-//! as a [sorted stream](datapath::sorted).
+//! Has a finished file that is out of order analyzed as a [sorted stream](datapath::sorted), so
+//! that a cluster sees its events in the same order as `watchfire detect`.
 //!
-//! In a second pass, the file is sent in its own order, so that its records are counted and its
-//! position is saved. Nothing is analyzed again.
+//! The node parses and sorts the file, and *stores* its records meanwhile: it counts and archives
+//! them. If the node fails or refuses, the sender runs the same sorter from the start, and
+//! continues the stream at its first unacknowledged batch. The feed then sends the records that are
+//! not stored yet.
 //!
-//! `watchfire send` does this so that a cluster sees the events in the same order as the standalone
-//! command `watchfire detect`. A `SortPlan` holds everything that determines that order.
+//! The cluster recognizes a resent batch by its number, so each sorter must yield the same batches.
+//! A `SortPlan` fixes their parameters, but another release or parser may still change the order.
+//! A digest detects that. The file is then analyzed as a new stream, so that nothing is skipped.
 
-use super::Error;
-use super::adapters::positions::{LogPosition, PinnedPath, SortPlan, is_growing};
-use super::retained_text::{RetainedText, TextBudget};
-use super::run_blocking;
-use datapath::client::{self, IngestClient, LogBuffer, OrderProbe};
-use datapath::limits::MAX_RECORD_BYTES;
-use datapath::message::{AnalyzedRange, LogEnd};
+mod local;
+mod reader;
+
+pub(super) use reader::{PlannedReader, UnpackedInput};
+
+use crate::Error;
+use crate::adapters::positions::{LogPosition, OrderDigest, SortPlan, SortProgress};
+use datapath::client::{self, IngestClient, LogBuffer, OrderProbe, ProbeOutcome};
+use datapath::message::{
+    AnalyzedRange, DecoderStart, PartReceipt, SortInput, SortNeed, SortRequest, SortStart,
+    SortedOutline,
+};
 use datapath::sorted::stream_name;
-use domain::{EventBatch, SourceId};
-use flow_control::reorder::OrderVerdict;
-use host::file_range::length;
-use host::{ByteSource, InputLocation, Packing};
-use parsers::{Decoder, DecoderOptions};
-use pipeline::inputs::{ReverseStep, Sorter};
-use std::collections::VecDeque;
-use std::path::Path;
-
-/// The first pass over a file that is out of order.
-pub(super) struct SortedPass {
-    pub buffer: LogBuffer,
-    reader: SortingReader,
-    events: u64,
-}
+use domain::EventBatch;
+use local::LocalSort;
+use parsers::DecoderOptions;
+use std::cmp::Ordering;
 
 /// The result of reading ahead in a file.
-pub(super) enum Probe {
+pub(super) enum FileOrder {
     Unsorted(Box<SortedPass>),
-    /// The file is sent as it is.
-    InOrder(Option<Box<UnpackedInput>>),
+    /// The file is sent as it is. `detect` would hold `buffered_bytes` of it at this point.
+    InOrder {
+        buffered_bytes: usize,
+        unpacked: Option<Box<UnpackedInput>>,
+    },
 }
 
-/// A packed file, with all text that has been read from it.
-pub(super) struct UnpackedInput {
-    pub text: RetainedText,
-    pub rest: ByteSource,
+/// Has a node check the order of the file that `log` will send.
+pub(super) async fn probe(
+    reader: &mut PlannedReader,
+    client: &mut IngestClient<'_>,
+    log: &mut LogBuffer,
+) -> Result<ProbeOutcome, Error> {
+    let mut probe = OrderProbe::new(log, reader.plan.limit);
+    loop {
+        let chunk = reader.next_chunk().await?;
+        if let Some(outcome) = probe.push(client, &chunk.bytes, chunk.end).await {
+            return Ok(outcome);
+        }
+    }
 }
 
-/// The result of one read.
-struct Chunk {
-    bytes: Vec<u8>,
-    end: Option<LogEnd>,
+impl FileOrder {
+    /// Decides whether a file needs a sorted pass, by parsing its start unless `probed` settles it.
+    pub async fn decide(
+        mut reader: PlannedReader,
+        position: &LogPosition,
+        options: &DecoderOptions,
+        probed: ProbeOutcome,
+        log: &mut LogBuffer,
+    ) -> Result<Self, Error> {
+        let Some(stream) = stream_name(&position.source, &reader.plan.to_string()) else {
+            return Ok(Self::in_order(reader, 0));
+        };
+        match probed {
+            ProbeOutcome::Unsorted { id } => {
+                let sorter = Sorter::Node { id, need: None };
+                let buffer = LogBuffer::sorted(stream, options, Some(id));
+                return Ok(Self::Unsorted(SortedPass::new(
+                    buffer, reader, sorter, position, options,
+                )));
+            }
+            // An interrupted pass must be finished, whatever a node makes of the file.
+            ProbeOutcome::InOrder { buffered_bytes } if position.earlier_sort().is_none() => {
+                return Ok(Self::in_order(reader, buffered_bytes));
+            }
+            ProbeOutcome::InOrder { .. } | ProbeOutcome::Unknown => {}
+        }
+
+        let mut local = LocalSort::start(&mut reader, &decoder_start(position), options).await?;
+        let first = local.next_batch(&mut reader, &mut log.parsed_locally).await?;
+        let buffered_bytes = local.sorter.buffered_bytes();
+        let Some(first) = first.filter(|_| local.sorter.is_reordering()) else {
+            return Ok(Self::in_order(reader, buffered_bytes));
+        };
+
+        let buffer = LogBuffer::sorted(stream, options, None);
+        let mut pass = SortedPass::new(buffer, reader, Sorter::Local(local), position, options);
+        pass.push(first, buffered_bytes)?;
+        Ok(Self::Unsorted(pass))
+    }
+
+    fn in_order(mut reader: PlannedReader, buffered_bytes: usize) -> Self {
+        Self::InOrder { buffered_bytes, unpacked: reader.take_unpacked() }
+    }
 }
 
-/// A reader of a file's events in time order.
-pub(super) struct SortingReader {
-    plan: SortPlan,
-    /// `None` while a blocking read owns it.
-    input: Option<ByteSource>,
-    /// The chunks that only a node has seen. Its memory for previews limits them.
-    undecoded: VecDeque<Chunk>,
-    has_ended: bool,
-    /// `None` if the file will be read again.
-    text: Option<RetainedText>,
-    /// The bytes left of the planned length. A compressed file is read to its end.
-    remaining: u64,
-    options: DecoderOptions,
-    decoder: Decoder,
+fn decoder_start(position: &LogPosition) -> DecoderStart {
+    let at = (position.at.offset > 0).then(|| position.at.clone().into());
+    DecoderStart { at, clock: position.clock }
+}
+
+enum Sorter {
+    /// `need` is `None` until the sort has started.
+    Node {
+        id: u64,
+        need: Option<SortNeed>,
+    },
+    Local(Box<LocalSort>),
+}
+
+/// The output of the current sorter.
+#[derive(Default)]
+struct Output {
+    order: OrderDigest,
+    /// Whether the order differs from that of an earlier sorter.
+    has_diverged: bool,
+    events: u64,
+    /// The offset up to which the file is decoded.
+    read_until: u64,
+    /// The size of the sort buffer after the first batch and after the last.
+    first_buffered_bytes: Option<usize>,
+    buffered_bytes: usize,
+}
+
+/// The pass in which a file's events are analyzed in time order.
+pub(super) struct SortedPass {
+    pub buffer: LogBuffer,
+    pub progress: SortProgress,
+    source: String,
+    pub options: DecoderOptions,
+    from: DecoderStart,
+    reader: PlannedReader,
     sorter: Sorter,
+    output: Output,
 }
 
 impl SortedPass {
+    fn new(
+        buffer: LogBuffer,
+        reader: PlannedReader,
+        sorter: Sorter,
+        position: &LogPosition,
+        options: &DecoderOptions,
+    ) -> Box<Self> {
+        let is_resumed = position.earlier_sort() == Some(reader.plan);
+        let progress = is_resumed.then(|| position.sort_progress.clone());
+        Box::new(Self {
+            buffer,
+            progress: progress.unwrap_or_default(),
+            source: position.source.clone(),
+            options: options.clone(),
+            from: decoder_start(position),
+            reader,
+            sorter,
+            output: Output::default(),
+        })
+    }
+
     pub const fn plan(&self) -> SortPlan {
         self.reader.plan
     }
 
-    fn push(&mut self, batch: EventBatch) -> Result<(), Error> {
-        self.events += batch.events.len() as u64;
-        Ok(self.buffer.push_sorted(batch).map_err(client::Error::from)?)
+    pub const fn buffered_bytes(&self) -> usize {
+        self.output.buffered_bytes
     }
 
-    /// Reads until there is enough to send.
-    pub async fn fill(&mut self) -> Result<(), Error> {
-        while self.buffer.wants_more() {
-            match self.reader.next_batch().await? {
-                Some(batch) => self.push(batch)?,
-                None => self.buffer.end_after_complete_records(),
+    /// Returns the bytes that `detect` would hold after the first batch.
+    pub fn first_buffered_bytes(&self) -> usize {
+        self.output.first_buffered_bytes.unwrap_or(0)
+    }
+
+    /// Returns the range of the log that has been read so far.
+    pub fn range(&self) -> AnalyzedRange {
+        let start = self.plan().start;
+        let end = self.output.read_until.max(start);
+        AnalyzedRange {
+            source: self.source.as_str().into(),
+            start,
+            end,
+            events: self.output.events,
+        }
+    }
+
+    /// Estimates the offset that the pass has reached. Storing and analyzing each count half.
+    pub fn estimated_offset(&self) -> u64 {
+        let AnalyzedRange { start, end, events, .. } = self.range();
+        let stored = self.progress.stored.offset().max(start);
+        if matches!(self.sorter, Sorter::Local(_)) {
+            return stored.midpoint(end);
+        }
+
+        let events_before =
+            |position: &DecoderStart| position.at.as_ref().map_or(0, |at| at.counts.events);
+        let stored_events =
+            events_before(&self.progress.stored).saturating_sub(events_before(&self.from));
+        let bytes_per_event = (stored - start) / stored_events.max(events).max(1);
+        stored.midpoint(start + bytes_per_event * events)
+    }
+
+    pub fn take_unpacked(&mut self) -> Option<Box<UnpackedInput>> {
+        self.reader.take_unpacked()
+    }
+
+    /// Returns whether the next step replaces a node's sorter with the sender's own.
+    pub fn has_lost_node(&self) -> bool {
+        matches!(self.sorter, Sorter::Node { .. }) && !self.buffer.is_sorted_by_node()
+    }
+
+    /// Returns whether the pass must advance before its buffer is sent.
+    pub fn wants_more(&self) -> bool {
+        self.output.has_diverged || self.buffer.wants_more()
+    }
+
+    /// Takes one step towards filling the buffer. `log` is the buffer of the file itself.
+    pub async fn advance(
+        &mut self,
+        client: &mut IngestClient<'_>,
+        log: &mut LogBuffer,
+    ) -> Result<(), Error> {
+        match &mut self.sorter {
+            _ if self.output.has_diverged => self.start_new_stream().await?,
+            Sorter::Node { .. } if !self.buffer.is_sorted_by_node() => self.sort_here().await?,
+            Sorter::Node { .. } => self.ask_node(client, log).await?,
+            Sorter::Local(local) => {
+                let batch = local.next_batch(&mut self.reader, &mut log.parsed_locally).await?;
+                let buffered_bytes = local.sorter.buffered_bytes();
+                self.output.read_until = local.decoder.checkpoint().offset;
+                match batch {
+                    Some(batch) => self.push(batch, buffered_bytes)?,
+                    None => self.end(),
+                }
+                client.restart_timeout();
             }
         }
         Ok(())
     }
 
-    /// Returns the input for the second pass, unless that must read the file again.
-    pub fn take_unpacked(&mut self) -> Option<Box<UnpackedInput>> {
-        self.reader.take_unpacked()
-    }
-
-    pub const fn buffered_bytes(&self) -> usize {
-        self.reader.sorter.buffered_bytes()
-    }
-
-    /// Returns the range of the log `source` that has been read so far.
-    pub fn range(&self, source: &str) -> AnalyzedRange {
-        let start = self.plan().start;
-        let end = self.reader.decoder.checkpoint().offset;
-        AnalyzedRange { source: source.into(), start, end, events: self.events }
-    }
-}
-
-impl SortingReader {
-    /// Opens a file at `position`, with a sort buffer of `limit` bytes. Returns `None` for a pipe.
-    pub async fn open(
-        file: &PinnedPath,
-        position: &LogPosition,
-        options: &DecoderOptions,
-        limit: usize,
-        budget: &TextBudget,
-    ) -> Result<Option<Self>, Error> {
-        let path = &file.path;
-        let location = InputLocation::File(path.to_owned());
-        let start = position.at.offset;
-        let Some(length) = length(path)? else { return Ok(None) };
-        let is_growing = is_growing(&location);
-        let input = run_blocking(move || {
-            let mut input = ByteSource::open(&location)?;
-            input.skip(start)?;
-            Ok(input)
-        })
-        .await?;
-
-        // A compressed file is taken as complete, even if it seems to be growing.
-        let is_whole = !is_growing || !matches!(input.packing(), Packing::Plain | Packing::Utf16);
-        // An interrupted pass is repeated exactly, even if the file has grown since.
-        let interrupted = position.sorting.filter(|plan| plan.start == start);
-        let plan = interrupted.unwrap_or(SortPlan { start, length, limit, is_whole });
-
-        Ok(Some(Self::new(path, input, position, plan, options, budget)))
-    }
-
-    /// Has a node check the order, which spares a file that is in order from being parsed here.
-    pub async fn ask_node(
+    /// Sends the node the input that its sort needs, and buffers the batches that it reports.
+    async fn ask_node(
         &mut self,
         client: &mut IngestClient<'_>,
         log: &mut LogBuffer,
-    ) -> Result<OrderVerdict, Error> {
-        let mut probe = OrderProbe::new(log, self.plan.limit);
-        while let Some(chunk) = self.read_chunk().await? {
-            let chunk = self.undecoded.push_back_mut(chunk);
-            if let Some(verdict) = probe.push(client, &chunk.bytes, chunk.end).await {
-                return Ok(verdict);
+    ) -> Result<(), Error> {
+        let Sorter::Node { id, ref need } = self.sorter else { return Ok(()) };
+        let (input, bytes) = match need.clone() {
+            None => (SortInput::Start(self.sort_start().into()), Vec::new()),
+            Some(SortNeed::Nothing | SortNeed::Done) => (SortInput::Nothing, Vec::new()),
+            Some(SortNeed::Chunk { offset }) => {
+                let chunk = self.reader.next_chunk().await?;
+                (SortInput::Chunk { offset, end: chunk.end }, chunk.bytes)
             }
-        }
-        Ok(OrderVerdict::MayNeedSorting)
-    }
-
-    /// Decides whether the log `source` needs a sorted pass, by parsing its start unless `verdict`
-    /// settles that. Also returns the bytes that `detect` would hold for the file at this point.
-    pub async fn probe(
-        mut self,
-        file: &PinnedPath,
-        source: &str,
-        verdict: OrderVerdict,
-    ) -> Result<(Probe, usize), Error> {
-        let mut first = None;
-        let buffered = match verdict {
-            OrderVerdict::InOrder { buffered_bytes } => buffered_bytes,
-            OrderVerdict::MayNeedSorting => {
-                first = self.next_batch().await?.filter(|_| self.sorter.is_reordering());
-                self.sorter.buffered_bytes()
+            Some(SortNeed::Range(range)) => {
+                (SortInput::Range { offset: range.start }, self.reader.read_range(range).await?)
             }
         };
-        // Another file's records must not be sent under this one's source name.
-        if !file.has_same_file() {
-            return Err(Error::Rotated);
-        }
 
-        // There is no pass if the file is in order, or if the stream's name would be too long.
-        let Some((first, stream)) = first.zip(stream_name(source, &self.plan.to_string())) else {
-            return Ok((Probe::InOrder(self.take_unpacked()), buffered));
+        let request = SortRequest { source: self.source.as_str().into(), id, input };
+        let Some(report) = client.sort(request, &bytes).await else {
+            self.buffer.abandon_node_sort();
+            return Ok(());
         };
-
-        let buffer = LogBuffer::sorted(stream, &self.options);
-        let mut pass = SortedPass { buffer, reader: self, events: 0 };
-        pass.push(first)?;
-        Ok((Probe::Unsorted(Box::new(pass)), buffered))
+        if let Some(receipt) = report.stored {
+            self.add_stored(receipt, log);
+        }
+        for held in &report.batches {
+            self.record(&held.outline);
+            self.buffer.push_held(held);
+        }
+        if report.need == SortNeed::Done {
+            self.end();
+        }
+        self.sorter = Sorter::Node { id, need: Some(report.need) };
+        Ok(())
     }
 
-    fn new(
-        path: &Path,
-        input: ByteSource,
-        position: &LogPosition,
-        plan: SortPlan,
-        options: &DecoderOptions,
-        budget: &TextBudget,
-    ) -> Self {
-        let max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
-        let options = DecoderOptions { max_record_bytes, ..options.clone() };
-        let decoder = match plan.start {
-            0 => Decoder::new(SourceId::default(), options.clone()),
-            _ => Decoder::resume(options.clone(), &position.at),
-        };
-
-        // Given the path, the sorter can read a newest-first log backwards. That works only if the
-        // pass covers the file from its start.
-        let mut sorter = Sorter::new((plan.start == 0).then(|| path.to_owned()));
-        sorter.limit = plan.limit;
-        let is_plain = input.packing() == Packing::Plain;
-        let remaining = if is_plain { plan.length.saturating_sub(plan.start) } else { u64::MAX };
-        Self {
-            plan,
-            input: Some(input),
-            undecoded: VecDeque::new(),
-            has_ended: false,
-            text: (!is_plain).then(|| RetainedText::new(budget.clone())),
-            remaining,
-            options,
-            decoder,
-            sorter,
+    fn sort_start(&self) -> SortStart {
+        SortStart {
+            stream: self.buffer.source.as_str().into(),
+            options: self.options.clone().into(),
+            limit: self.plan().limit,
+            can_reread: self.reader.can_reread(),
+            stored_until: self.progress.stored.offset(),
         }
     }
 
-    fn take_unpacked(&mut self) -> Option<Box<UnpackedInput>> {
-        Some(Box::new(UnpackedInput { text: self.text.take()?, rest: self.input.take()? }))
-    }
+    fn add_stored(&mut self, receipt: PartReceipt, log: &mut LogBuffer) {
+        let PartReceipt { outcome, clock, kinds } = receipt;
+        log.kinds.add(kinds);
+        log.sent.add_quarantined(outcome.quarantined);
 
-    /// Returns the next batch in time order, or `None` at the end.
-    async fn next_batch(&mut self) -> Result<Option<EventBatch>, Error> {
-        loop {
-            if let Some(batch) = self.sorter.next_batch(&mut self.decoder, self.has_ended) {
-                return Ok(Some(batch));
-            }
-            if self.has_ended {
-                return Ok(None);
-            }
-
-            let id = SourceId::default();
-            // The sorter reads a newest-first log itself. `Forward` means that this is not one.
-            match self.sorter.read_reversed(id, &self.options, &mut self.decoder).await? {
-                ReverseStep::Forward => {}
-                ReverseStep::More => continue,
-                ReverseStep::Ended => {
-                    self.has_ended = true;
-                    continue;
-                }
-            }
-
-            let chunk = match self.undecoded.pop_front() {
-                Some(chunk) => Some(chunk),
-                None => self.read_chunk().await?,
-            };
-            let Some(Chunk { bytes, end }) = chunk else { return Ok(None) };
-            self.decoder.push(&bytes);
-            self.has_ended = end.is_some();
-            if end == Some(LogEnd::Whole) {
-                self.decoder.finish();
-            }
+        let stored = DecoderStart { at: outcome.at.map(Box::new), clock: Some(clock) };
+        self.output.read_until = stored.offset();
+        if stored.offset() >= self.progress.stored.offset() {
+            self.progress.stored = stored;
+            self.progress.read = self.reader.read_end;
         }
     }
 
-    /// Reads and retains the next bytes. Returns `None` if an earlier read was cancelled.
-    async fn read_chunk(&mut self) -> Result<Option<Chunk>, Error> {
-        let Some(mut input) = self.input.take() else { return Ok(None) };
-        let (mut bytes, read, input) = run_blocking(move || {
-            let mut bytes = Vec::new();
-            let read = input.read_chunk(&mut bytes);
-            Ok((bytes, read, input))
-        })
-        .await?;
-        self.input = Some(input);
-        bytes.truncate(usize::try_from(self.remaining).unwrap_or(usize::MAX));
-        self.remaining -= bytes.len() as u64;
+    /// Replaces the sorter with a new one in this process.
+    async fn sort_here(&mut self) -> Result<(), Error> {
+        let local = LocalSort::start(&mut self.reader, &self.from, &self.options).await?;
+        self.sorter = Sorter::Local(local);
+        self.output = Output::default();
+        Ok(())
+    }
 
-        if read.is_err() {
-            self.text = None;
-        } else if !bytes.is_empty() {
-            self.text = self.text.take().and_then(|text| text.with(bytes.clone()));
+    async fn start_new_stream(&mut self) -> Result<(), Error> {
+        self.reader.plan.restarts += 1;
+        self.progress.order = OrderDigest::default();
+        let stream = stream_name(&self.source, &self.plan().to_string());
+        self.buffer = LogBuffer::sorted(stream.ok_or(Error::LongName)?, &self.options, None);
+        self.sort_here().await
+    }
+
+    /// Buffers a batch of the sender's own sorter, unless the node's was acknowledged in its place.
+    fn push(&mut self, batch: EventBatch, buffered_bytes: usize) -> Result<(), Error> {
+        let outline = SortedOutline::new(&batch, buffered_bytes);
+        if self.output.order.batches == self.buffer.next_sorted_batch() {
+            self.buffer.push_sorted(batch, outline).map_err(client::Error::from)?;
         }
+        self.record(&outline);
+        Ok(())
+    }
 
-        // The second pass reports an incomplete line, or meets the error again.
-        let end = if read.is_ok() && self.plan.is_whole { LogEnd::Whole } else { LogEnd::Growing };
-        Ok(Some(Chunk { end: bytes.is_empty().then_some(end), bytes }))
+    /// Adds a batch to the output, and compares the order with that of earlier sorters.
+    fn record(&mut self, batch: &SortedOutline) {
+        let output = &mut self.output;
+        output.events += batch.events as u64;
+        output.buffered_bytes = batch.buffered_bytes;
+        output.first_buffered_bytes.get_or_insert(batch.buffered_bytes);
+
+        output.order.add(batch);
+        let known = &mut self.progress.order;
+        match output.order.batches.cmp(&known.batches) {
+            Ordering::Equal => output.has_diverged = output.order != *known,
+            Ordering::Greater if !output.has_diverged => *known = output.order,
+            Ordering::Less | Ordering::Greater => {}
+        }
+    }
+
+    fn end(&mut self) {
+        self.output.has_diverged |= self.output.order != self.progress.order;
+        self.buffer.end_after_complete_records();
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::adapters::positions::PositionStore;
-    use flate2::write::GzEncoder;
-    use std::io::Write as _;
-
-    async fn probe(file: &PinnedPath, position: &LogPosition) -> Result<Probe, Error> {
-        let options = DecoderOptions::default();
-        let budget = TextBudget::default();
-        let reader = SortingReader::open(file, position, &options, 1 << 20, &budget).await?;
-        let (probe, _) = reader.unwrap().probe(file, "log", OrderVerdict::MayNeedSorting).await?;
-        Ok(probe)
-    }
-
-    /// Returns the text that the second pass gets for a compressed log, without its last `cut`
-    /// bytes, unless that pass has to read the file again.
-    async fn second_pass(text: &str, cut: usize) -> Option<String> {
-        let mut encoder = GzEncoder::new(Vec::new(), flate2::Compression::fast());
-        encoder.write_all(text.as_bytes()).unwrap();
-        let packed = encoder.finish().unwrap();
-        let mut file = tempfile::NamedTempFile::new().unwrap();
-        file.write_all(&packed[..packed.len() - cut]).unwrap();
-
-        let path = file.path();
-        let position = PositionStore::load(path.join("none")).for_file(path, path, None).unwrap();
-        let pinned = PinnedPath::new(&InputLocation::File(path.into())).unwrap();
-        let probed = probe(&pinned, &position).await;
-        let mut input = match probed.unwrap() {
-            Probe::InOrder(input) => input?,
-            Probe::Unsorted(mut pass) => {
-                while pass.reader.next_batch().await.unwrap().is_some() {}
-                pass.take_unpacked()?
-            }
-        };
-
-        let mut bytes: Vec<u8> = std::iter::from_fn(|| input.text.pop()).flatten().collect();
-        while input.rest.read_chunk(&mut bytes).unwrap() > 0 {}
-        String::from_utf8(bytes).ok()
-    }
-
-    fn log(second: fn(u32) -> u32) -> String {
-        (0..12_000)
-            .map(|n| format!("{{\"ts\":{}.0,\"a\":1}}\n", 1_767_600_000 + second(n)))
-            .collect()
-    }
-
-    #[tokio::test]
-    async fn packed_file_in_any_order_is_unpacked_once() {
-        for text in [log(|n| n), log(|n| n * 7_919 % 12_000), log(|n| 12_000 - n)] {
-            assert!(second_pass(&text, 0).await == Some(text));
-        }
-    }
-
-    #[tokio::test]
-    async fn rotated_file_is_not_taken_for_the_opened_one() {
-        let dir = tempfile::tempdir().unwrap();
-        let path = dir.path().join("auth.log");
-        std::fs::write(&path, log(|n| n)).unwrap();
-        let pinned = PinnedPath::new(&InputLocation::File(path.clone())).unwrap();
-        let position = PositionStore::load(path.join("none")).for_file(&path, &path, None).unwrap();
-
-        std::fs::rename(&path, dir.path().join("auth.log.1")).unwrap();
-        std::fs::write(&path, log(|n| n + 12_000)).unwrap();
-        let probed = probe(&pinned, &position).await;
-        assert!(matches!(probed, Err(Error::Rotated)));
-    }
-
-    #[tokio::test]
-    async fn truncated_file_is_read_again() {
-        assert!(second_pass(&log(|n| n * 7_919 % 12_000), 100).await.is_none());
-    }
-}
+mod tests;

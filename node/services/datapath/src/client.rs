@@ -2,21 +2,21 @@
 //! and is acknowledged once all events have verdicts with the requested durability. Each response
 //! returns the new position, so sending can resume at any node after any interruption.
 //!
-//! A log whose records are out of order is first sent as a *sorted* stream of decoded events. The
-//! log itself follows, only to be counted and archived.
+//! A log whose records are out of order is analyzed as a [sorted stream](crate::sorted).
 //!
 //! The caller fills a `LogBuffer` for each log, and calls `send_round` until nothing is left.
 //! `lengths` maps the index of each log in a request to the number of bytes taken from it.
 
 mod buffer;
 mod multi_source;
+mod preparing;
 mod previewing;
 mod probing;
 mod streaming;
 
 pub(crate) use buffer::decoder;
 pub use buffer::{LogBuffer, SendProgress};
-pub use probing::OrderProbe;
+pub use probing::{OrderProbe, ProbeOutcome};
 
 use crate::lane::call_encoded;
 use crate::limits::{MAX_CONCURRENT_APPENDS, RETRY_DELAY};
@@ -121,8 +121,9 @@ pub struct IngestClient<'a> {
     /// The last reason for a retry.
     reason: String,
     fallback: Fallback,
-    /// Set from a failed probe to the next acknowledgement, so that only one file waits in vain.
-    is_probing_paused: bool,
+    /// Set from a failed probe or sort to the next acknowledgement, so that only one file waits.
+    is_preparing_paused: bool,
+    renewal: preparing::Renewal,
 }
 
 impl<'a> IngestClient<'a> {
@@ -143,7 +144,8 @@ impl<'a> IngestClient<'a> {
             deadline: None,
             reason: "no node has responded yet".into(),
             fallback: Fallback::default(),
-            is_probing_paused: false,
+            is_preparing_paused: false,
+            renewal: preparing::Renewal::default(),
         }
     }
 
@@ -195,10 +197,19 @@ impl<'a> IngestClient<'a> {
             return Ok(RoundOutcome::default());
         }
 
+        if self.site.as_ref().is_some_and(|site| site.is_replay) {
+            self.renewal.ids.extend(logs.iter().filter_map(|log| log.form().holder()));
+            self.keep_alive().await;
+        }
+
         self.resume_stream(logs);
         if self.choose_stream(logs).is_none() && logs.iter().any(|log| log.is_undecoded()) {
             for log in logs {
-                log.stop_streaming();
+                if self.site.is_some() {
+                    log.switch_to_appends();
+                } else {
+                    log.stop_streaming();
+                }
             }
             // The caller must fill these logs before they can be merged.
             return Ok(RoundOutcome { is_under_way: true, ..RoundOutcome::default() });
@@ -207,7 +218,7 @@ impl<'a> IngestClient<'a> {
         // A retry must keep the batches of the first attempt.
         let is_retry = self.deadline.is_some();
         if self.site.is_some() && !is_retry && self.choose_stream(logs).is_none() {
-            // The preview of a log whose turn is far off would only expire.
+            // The preview of a log whose turn is far off would only take memory.
             for index in multi_source::earliest(logs, false).into_keys() {
                 logs[index].try_start_preview();
             }
@@ -284,7 +295,7 @@ impl<'a> IngestClient<'a> {
             outcome.retry_reason = Some(reason);
         }
 
-        self.is_probing_paused &= outcome.advanced.is_empty();
+        self.is_preparing_paused &= outcome.advanced.is_empty();
         if failed {
             self.nodes.rotate_left(1);
         }
@@ -381,6 +392,10 @@ impl<'a> IngestClient<'a> {
             return Ok(lengths.into_keys().map(|index| (index, result.clone())).collect());
         }
 
+        if logs[first].is_sorted_by_node() {
+            logs[first].abandon_node_sort();
+            return Ok(vec![(first, AppendResult::Prepared)]);
+        }
         if logs[first].is_sorted() {
             return Ok(vec![(first, AppendResult::Refused("cannot send a sorted batch".into()))]);
         }
@@ -514,7 +529,7 @@ enum AppendResult {
     Streamed {
         has_advanced: bool,
     },
-    /// A preview has advanced or ended, and the next round can send its records.
+    /// A preview or a sort has advanced or ended, and the next round can send its records.
     Prepared,
     /// A permanent failure.
     Refused(String),

@@ -69,27 +69,42 @@ impl DataPath {
             return DataResponse::Refused(reason);
         }
 
-        let is_append = matches!(
-            request,
+        let sender = source_name(caller);
+        match request {
             DataRequest::Append { .. }
-                | DataRequest::MultiAppend { .. }
-                | DataRequest::SortedAppend { .. }
-                | DataRequest::MixedAppend { .. }
-                | DataRequest::Preview(_)
-                | DataRequest::OpenStream(_)
-                | DataRequest::ContinueStream(_)
-        );
-        if let DataRequest::MarkAnalyzed { durability, range } = &request {
-            return running.ingest.mark(site, *durability, range).await;
+            | DataRequest::MultiAppend { .. }
+            | DataRequest::SortedAppend { .. }
+            | DataRequest::MixedAppend { .. }
+            | DataRequest::Preview(_)
+            | DataRequest::Sort(_)
+            | DataRequest::OpenStream(_)
+            | DataRequest::ContinueStream(_) => {
+                let request = UnwrappedRequest { site, request, payload };
+                self.ingest_records(running, sender, request).await
+            }
+            DataRequest::MarkAnalyzed { durability, range } => {
+                running.ingest.previews.discard(&sender, &range.source);
+                running.ingest.mark(site, durability, &range).await
+            }
+            DataRequest::KeepAlive(ids) => {
+                DataResponse::KeptAlive(running.ingest.previews.keep_alive(&sender, &ids))
+            }
+            _ => running.serve(request, payload).await,
         }
-        if !is_append {
-            return running.serve(request, payload).await;
-        }
+    }
+
+    /// Serves a request that carries or names the records of logs.
+    async fn ingest_records(
+        &self,
+        running: &RunningState,
+        sender: String,
+        request: UnwrappedRequest<'_>,
+    ) -> DataResponse {
+        let UnwrappedRequest { site, request, payload } = request;
         if let Err(reason) = running.ingest.wait_for_owners(site.as_ref()).await {
             return DataResponse::Retry(reason);
         }
 
-        let sender = source_name(caller);
         let priority = Priority::of_sender(&sender, &*running.ingest.view);
         let site = running.ingest.prioritize(site, priority);
         let _permit = self.appends.acquire(priority).await;
@@ -113,6 +128,9 @@ impl DataPath {
                 let rules = running.ingest.rules.current();
                 running.ingest.previews.extend(&sender, chunk, payload, rules.parsers()).await
             }
+            DataRequest::Sort(request) => {
+                running.ingest.sort(&sender, site, request, payload).await
+            }
             DataRequest::OpenStream(start) => running.ingest.open_stream(sender, site, start).await,
             DataRequest::ContinueStream(chunk) => {
                 running.ingest.continue_stream(&sender, chunk, payload).await
@@ -127,17 +145,6 @@ impl RunningState {
     async fn serve(&self, request: DataRequest, payload: &[u8]) -> DataResponse {
         let local = &self.ingest.local;
         match request {
-            // The caller has handled the appends, so only a surplus envelope gets here.
-            DataRequest::InConfiguredZone
-            | DataRequest::Append { .. }
-            | DataRequest::MultiAppend { .. }
-            | DataRequest::SortedAppend { .. }
-            | DataRequest::MixedAppend { .. }
-            | DataRequest::Preview(_)
-            | DataRequest::OpenStream(_)
-            | DataRequest::ContinueStream(_)
-            | DataRequest::MarkAnalyzed { .. }
-            | DataRequest::ForSite(_) => DataResponse::Refused("a request has one site".into()),
             DataRequest::SiteParts { target, durability, sources } => {
                 self.analyze_shares(Some(target), durability, sources, payload).await
             }
@@ -192,6 +199,8 @@ impl RunningState {
                 self.read(move |view| view.examples(id), DataResponse::Examples).await
             }
             DataRequest::Hidden => self.read(|view| view.suppressed(), DataResponse::Hidden).await,
+            // The caller has handled the senders' requests, so only a surplus envelope gets here.
+            _ => DataResponse::Refused("a request has one site".into()),
         }
     }
 }
@@ -206,8 +215,10 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         | DataRequest::SortedAppend { .. }
         | DataRequest::MixedAppend { .. }
         | DataRequest::Preview(_)
+        | DataRequest::Sort(_)
         | DataRequest::OpenStream(_)
         | DataRequest::ContinueStream(_)
+        | DataRequest::KeepAlive(_)
         | DataRequest::MarkAnalyzed { .. } => {
             caller.authorize(Permission::Write(Resource::Events)).map_err(|error| error.to_string())
         }

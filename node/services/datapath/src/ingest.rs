@@ -25,6 +25,7 @@ use super::limits::{
 };
 use super::message::{
     self, AnalyzedRange, AppendOutcome, DataResponse, Durability, Share, SiteChoice, SiteTarget,
+    SourceSection,
 };
 use super::site_owner::SiteOwner;
 use super::split::{Portion, parts};
@@ -139,35 +140,30 @@ impl Decoded {
         Received { source, batches: &self.batches, notes: &self.notes }
     }
 
-    /// Decodes a section of a [sorted](crate::sorted) stream, whose position is its encoded length.
-    fn sorted(
-        options: &DecoderOptions,
-        at: Option<&Checkpoint>,
-        bytes: &[u8],
-    ) -> Result<Self, String> {
-        let mut next = decoder(options, at).checkpoint().clone();
-        next.offset = next.offset.saturating_add(bytes.len() as u64);
-
-        let batches =
-            message::events::read(bytes).map_err(|error| format!("malformed events: {error}"))?;
-        if !batches.iter().flat_map(|batch| [batch.start, batch.end]).is_sorted() {
-            return Err("malformed events: the batches overlap".into());
-        }
-
-        let with_start = |batch: message::OwnerBatch| {
-            let start = batch.start;
-            PositionedBatch { batch: batch.into_batch(), start }
-        };
-        Ok(Self {
-            decoder: decoder(options, Some(&next)),
-            batches: batches.into_iter().map(with_start).collect(),
-            // The weight only keeps the message to the owner within its limit. These events arrived
-            // in that message's encoding, so they are known to fit.
+    /// Returns no records, at the position of `decoder`.
+    fn empty(decoder: Decoder) -> Self {
+        Self {
+            decoder,
+            batches: Vec::new(),
             weight: 0,
             rejections: Vec::new(),
             notes: RecordNotes::default(),
             previewed_samples: Vec::new(),
-        })
+        }
+    }
+
+    /// Returns a section of a [sorted](crate::sorted) stream, whose position is the sum of its
+    /// sections' lengths.
+    fn sorted(section: &SourceSection, batches: Vec<PositionedBatch>) -> Self {
+        let mut next = decoder(&section.options, section.at.as_deref()).checkpoint().clone();
+        next.offset = next.offset.saturating_add(section.length.into());
+        Self { batches, ..Self::empty(decoder(&section.options, Some(&next))) }
+    }
+
+    fn outcome(&self, analyzed_by: AnalyzedBy) -> AppendOutcome {
+        let mut outcome = acknowledged(&self.decoder, analyzed_by);
+        outcome.quarantined.extend_from_slice(&self.previewed_samples);
+        outcome
     }
 
     /// Counts the records of the batches. Rejections after the last batch are left out, because the
@@ -258,7 +254,6 @@ impl Ingest {
 
         let options = DecoderOptions { parsers: self.rules.current().parsers().clone(), ..options };
         let decoded = Decoded::decode(&source, options, at.as_deref(), bytes, last).await;
-        let is_replay = site.as_ref().is_some_and(|site| site.is_replay);
         let analysis = self.analyze(site.clone(), &source, durability, &decoded.batches);
         let received = [decoded.received(&source)];
         let analyzed_by = match self.archive_during(site.as_ref(), &received, analysis).await {
@@ -268,15 +263,21 @@ impl Ingest {
             }
         };
 
-        self.stats.quality.observe_log(sender, &source, &decoded.batches);
-        self.stats.record_log(sender, &source, is_replay, &decoded.tally(&self.rules.current()));
-        let mut appended = acknowledged(&decoded.decoder, analyzed_by);
+        self.count(sender, &source, site.as_ref(), &decoded);
+        let mut appended = decoded.outcome(analyzed_by);
         // Without a reason, the sender would treat a source's final bytes as acknowledged.
         if decoded.weight >= MAX_APPEND_WEIGHT {
             appended.retry_reason =
                 Some("request partly processed; resend the remaining records".into());
         }
         DataResponse::Appended(Box::new(appended))
+    }
+
+    /// Adds records of a log to the statistics of their sender.
+    fn count(&self, sender: &str, source: &Text, site: Option<&SiteChoice>, decoded: &Decoded) {
+        let is_replay = site.is_some_and(|site| site.is_replay);
+        self.stats.quality.observe_log(sender, source, &decoded.batches);
+        self.stats.record_log(sender, source, is_replay, &decoded.tally(&self.rules.current()));
     }
 
     /// Returns the name of a request's site, which is empty while events are routed by entity.

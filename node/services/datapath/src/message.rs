@@ -5,11 +5,15 @@
 
 pub(crate) mod events;
 mod previews;
+mod sorts;
 mod stream_options;
 
 pub use super::split::OwnerBatch;
 pub use previews::{
     BatchOutline, MixedSection, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm,
+};
+pub use sorts::{
+    HeldOutline, SortInput, SortNeed, SortReport, SortRequest, SortStart, SortedOutline,
 };
 pub use stream_options::StreamOptions;
 
@@ -31,7 +35,7 @@ use pipeline::explanation::ExplainedVerdict;
 use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use store::{EntityState, HitList, LedgerEntry};
 
 /// The start of the reason for a [`DataResponse::Retry`] that a quota has caused. A sender keeps
@@ -260,6 +264,10 @@ pub enum DataRequest {
         durability: Durability,
         pieces: Vec<MixedSection>,
     },
+    /// Advances the sort of a previewed file.
+    Sort(SortRequest),
+    /// Postpones the expiry of the sender's previews and sorts with these IDs.
+    KeepAlive(BTreeSet<u64>),
 }
 
 impl DataRequest {
@@ -507,6 +515,9 @@ pub enum DataResponse {
     StreamOpened(u64),
     Streamed(StreamProgress),
     Previewed(PreviewOutline),
+    Sorted(Box<SortReport>),
+    /// The IDs that the node still has.
+    KeptAlive(BTreeSet<u64>),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -2,12 +2,15 @@
 //!
 //! The ledger recognizes a retry by ascending offsets, which sorting destroys. The sorted events
 //! therefore form a source of their own, whose offsets have the batch number in their high bits.
-//! Afterwards the sender marks the log's own range as analyzed and sends it as usual, so that its
-//! records are counted and its position is saved, but nothing is analyzed again.
+//! Afterwards the sender marks the log's own range as analyzed.
+//!
+//! Records are counted and archived in the log's own order. A node that sorts the log does so as it
+//! decodes them. A sender that has to sort sends the log again for this, and nothing is analyzed.
 
 use crate::limits::MAX_SOURCE_NAME_BYTES;
 use crate::message::{self, OwnerBatch};
 use crate::split::{Route, split};
+use archive::PositionedBatch;
 use domain::EventBatch;
 
 /// A control character, which separates the log's name from the stream's suffix.
@@ -17,8 +20,8 @@ const SEPARATOR: &str = "\u{1f}sorted:";
 const OFFSET_BITS: u32 = 40;
 const OFFSET_MASK: u64 = (1 << OFFSET_BITS) - 1;
 
-/// Returns the name of a stream, unless it would be too long. `plan` identifies how the sender has
-/// sorted the log. Equal plans must yield the same batches, because a stream that is sent again is
+/// Returns the name of a stream, unless it would be too long. `plan` identifies how the log is
+/// sorted. Equal plans must yield the same batches, because a stream that is sent again is
 /// recognized by its name.
 pub fn stream_name(log: &str, plan: &str) -> Option<String> {
     Some(format!("{log}{SEPARATOR}{plan}")).filter(|name| name.len() <= MAX_SOURCE_NAME_BYTES)
@@ -42,18 +45,23 @@ pub(crate) fn count_unit(source: &str) -> u64 {
     if is_sorted_stream(source) { 1 << (OFFSET_BITS - 1) } else { 1 }
 }
 
-/// Appends the encoding of a stream's batch with this number to `out`.
-pub(crate) fn encode(
-    mut batch: EventBatch,
-    number: u64,
-    out: &mut Vec<u8>,
-) -> Result<(), message::Error> {
+/// Gives a batch the offsets of the one with this number in a stream.
+pub(crate) fn position(mut batch: EventBatch, number: u64) -> PositionedBatch {
     let start = number << OFFSET_BITS;
     batch.end_offset = start + OFFSET_MASK + 1;
     for event in &mut batch.events {
         event.position.offset = start | (event.position.offset & OFFSET_MASK);
     }
+    PositionedBatch { batch, start }
+}
 
+/// Appends the encoding of a stream's batch with this number to `out`.
+pub(crate) fn encode(
+    batch: EventBatch,
+    number: u64,
+    out: &mut Vec<u8>,
+) -> Result<(), message::Error> {
+    let PositionedBatch { batch, start } = position(batch, number);
     // With a single route, all events form one portion.
     let by_node = split(&batch, start, &[Route::To(0)]).unwrap_or_default();
     let portions: Vec<_> = by_node.into_values().collect();

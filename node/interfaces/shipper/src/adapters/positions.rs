@@ -2,8 +2,9 @@
 //! fingerprints that identify the log. Only a log with the same content resumes at its position.
 //!
 //! A file's source name in the cluster is `HOST:PATH#HASH`, with a hash of its first bytes. A
-//! sorted pass sends the events of an out-of-order file in time order, before the file itself.
+//! sorted pass sends the events of an out-of-order file in time order.
 
+use datapath::message::{DecoderStart, SortedOutline};
 use domain::SourceId;
 use host::files::{self, read};
 use host::read::ByteSource;
@@ -14,7 +15,7 @@ use host::sealed::{self, Content};
 use host::segment::{FollowCheckpoint, Segment};
 use host::{Fingerprint, InputLocation, Packing, read as reading};
 use node_config::adapters::cluster_files::{self, operator_config};
-use parsers::{Checkpoint, Decoder, DecoderOptions};
+use parsers::{Checkpoint, ClockState, Decoder, DecoderOptions};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -44,6 +45,9 @@ pub struct LogPosition {
     pub source: String,
     /// Everything before this is acknowledged.
     pub at: Checkpoint,
+    /// The year and UTC offset that the log has reached there.
+    #[serde(default)]
+    pub clock: Option<ClockState>,
     /// Identifies the log's content.
     #[serde(default)]
     file: Option<LogFingerprint>,
@@ -53,13 +57,16 @@ pub struct LogPosition {
     /// The plan of the latest sorted pass.
     #[serde(default)]
     pub sorting: Option<SortPlan>,
+    /// The progress of that pass.
+    #[serde(default)]
+    pub sort_progress: SortProgress,
     /// The offset that the latest complete sorted pass reached.
     #[serde(default)]
     pub sorted_until: u64,
 }
 
 /// Everything that determines the batches of a file's sorted stream.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SortPlan {
     /// The offset at which the pass begins.
     pub start: u64,
@@ -69,11 +76,50 @@ pub struct SortPlan {
     pub limit: usize,
     /// Whether an unterminated last line is a record.
     pub is_whole: bool,
+    /// The number of earlier streams whose order could not be reproduced.
+    #[serde(default)]
+    pub restarts: u32,
 }
 
 impl std::fmt::Display for SortPlan {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}-{}-{}-{}", self.start, self.length, self.limit, u8::from(self.is_whole))
+        write!(f, "{}-{}-{}-{}", self.start, self.length, self.limit, u8::from(self.is_whole))?;
+        if self.restarts > 0 {
+            write!(f, "-{}", self.restarts)?;
+        }
+        Ok(())
+    }
+}
+
+/// The work of a sorted pass that must not be done twice.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct SortProgress {
+    /// The position up to which a node has counted and archived the records.
+    pub stored: DecoderStart,
+    /// The end of the bytes that had been read by then.
+    pub read: ReadEnd,
+    /// The batches that may have been analyzed.
+    pub order: OrderDigest,
+}
+
+/// An offset in a file's text, and a fingerprint of the bytes before it.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+pub struct ReadEnd {
+    pub offset: u64,
+    pub tail: Fingerprint,
+}
+
+/// Identifies the records in the first batches of a sorted stream.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderDigest {
+    pub batches: u64,
+    hash: [u8; blake3::OUT_LEN],
+}
+
+impl OrderDigest {
+    pub fn add(&mut self, batch: &SortedOutline) {
+        self.batches += 1;
+        self.hash = blake3::keyed_hash(&self.hash, &batch.digest).into();
     }
 }
 
@@ -91,9 +137,11 @@ impl LogPosition {
         Self {
             source,
             at: start_checkpoint(),
+            clock: None,
             file: Some(file),
             followed: None,
             sorting: None,
+            sort_progress: SortProgress::default(),
             sorted_until: 0,
         }
     }
@@ -120,7 +168,14 @@ impl LogPosition {
         self.source = next_name(&self.source);
     }
 
+    /// Returns the plan of the sorted pass that started at this position. It was interrupted, or
+    /// the position has been rewound since.
+    pub fn earlier_sort(&self) -> Option<SortPlan> {
+        self.sorting.filter(|plan| plan.start == self.at.offset)
+    }
+
     pub fn rewind(&mut self) {
+        self.clock = None;
         self.advance(&start_checkpoint(), Fingerprint::default());
     }
 
@@ -136,6 +191,7 @@ impl LogPosition {
 }
 
 /// A path, and the file that it referred to at one time.
+#[derive(Clone)]
 pub(crate) struct PinnedPath {
     pub path: PathBuf,
     file: Metadata,
@@ -182,10 +238,14 @@ impl CandidateFile<'_> {
             Some(name) => has_base_name(&position.source, name),
             None => saved.has_similar_name(self.path),
         };
+        // An interrupted sort has archived records beyond the position.
+        let read = position.sort_progress.read;
+        let has_read_bytes = |file: &LogFile| file.matches(saved.head, read.tail, read.offset);
         let is_identical = has_name
             && saved.head.len > 0
             && saved.head.matches_start(self.text)
-            && has_content(saved.head, saved.tail);
+            && has_content(saved.head, saved.tail)
+            && (read.offset == 0 || self.decoded.as_ref().is_some_and(has_read_bytes));
         if !is_identical {
             return false;
         }

@@ -1,21 +1,21 @@
 //! Buffers the records of a log that are read but not yet acknowledged.
 //!
-//! The sender decodes the log as a node would, to find record times and boundaries. Each request
-//! then holds whole records up to a given time, all with the same [`TimeSettings`]. A log that
-//! needs no merging can stay `undecoded` instead, and any other can be `previewed` by a node.
+//! Each request holds whole records up to a given time, all with the same [`TimeSettings`]. To find
+//! these times and boundaries, the log is `previewed` by a node or, failing that, decoded here. A
+//! log that needs no merging can stay `undecoded` instead.
 //!
 //! The buffer starts at the acknowledged position, `sent`. To *quarantine* a record is to count it
-//! as unreadable and keep an excerpt. A log that is out of order is first sent as a *sorted stream*
-//! of decoded events, and then *repeated* as it is, only to be counted and archived.
+//! as unreadable and keep an excerpt. A log that is out of order is analyzed as a *sorted stream*,
+//! which has its own buffer. Records that no node has counted and archived by then are *repeated*.
 
 mod previewed;
 mod resumption;
+mod sorted;
 mod undecoded;
 
 use crate::limits::{CHUNK_BYTES, MAX_APPEND_BYTES, MAX_QUARANTINE_SAMPLES, MAX_RECORD_BYTES};
-use crate::message::{self, AppendOutcome, DecoderStart, LogEnd, quarantine_samples};
-use crate::sorted;
-use domain::{EventBatch, IntakeCounts, SourceId, Timestamp};
+use crate::message::{AppendOutcome, DecoderStart, LogEnd, quarantine_samples};
+use domain::{IntakeCounts, SourceId, Timestamp};
 use host::clock::set_reference_date;
 use host::{END_BYTES, Fingerprint, read};
 use parsers::{Checkpoint, ClockState, Decoder, DecoderOptions, TimeSettings};
@@ -23,6 +23,7 @@ use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
 use previewed::PreviewState;
 use resumption::StreamBackoff;
+use sorted::SortedState;
 use std::collections::{BTreeMap, VecDeque};
 use undecoded::{Backlog, StreamState};
 
@@ -30,7 +31,7 @@ use undecoded::{Backlog, StreamState};
 #[derive(Clone, Debug, Default)]
 pub struct SendProgress {
     pub at: Option<Checkpoint>,
-    /// The clock at the position, if this run has reached it.
+    /// The clock at the position, if it is known.
     pub clock: Option<ClockState>,
     /// A fingerprint of the bytes before the position, if they were sent in this run.
     pub tail: Fingerprint,
@@ -64,7 +65,8 @@ impl SendProgress {
         self.offset().saturating_sub(before) as usize
     }
 
-    fn add_quarantined(&mut self, part: Vec<QuarantineSample>) {
+    /// Adds samples of quarantined records, as far as there is room.
+    pub fn add_quarantined(&mut self, part: Vec<QuarantineSample>) {
         self.quarantined.extend(part);
         self.quarantined.truncate(MAX_QUARANTINE_SAMPLES);
     }
@@ -74,6 +76,8 @@ impl SendProgress {
 pub(super) struct BatchEnd {
     pub offset: u64,
     pub events: usize,
+    /// The [weight](parsers::weight()) of the events, or 0 for a raw batch decoded here.
+    pub weight: usize,
     /// The batch's start time and greatest event time. Both are `None` if it has no events.
     pub start_time: Option<Timestamp>,
     latest: Option<Timestamp>,
@@ -91,6 +95,8 @@ pub struct LogBuffer {
     pub kinds: UntypedCounts,
     /// Records too long for any request since the caller last reset this. No node counts them.
     pub skipped: u64,
+    /// The events that the sender has had to parse too.
+    pub parsed_locally: u64,
     /// Whether another log joins the merge when this one ends.
     pub has_successor: bool,
     /// The offset up to which the events have been analyzed as a [sorted](crate::sorted) stream.
@@ -105,8 +111,8 @@ pub struct LogBuffer {
     /// Whether the current record is too long for any request.
     skipping: bool,
     pub(super) ended: bool,
-    /// The number of batches so far, if this is a [sorted](crate::sorted) stream and not a log.
-    sorted_batches: Option<u64>,
+    /// Present if this is a [sorted](crate::sorted) stream and not a log.
+    sorted: Option<SortedState>,
     /// Present while decoding is left to the node. All bytes are then in `backlog`.
     stream: Option<StreamState>,
     backoff: StreamBackoff,
@@ -131,6 +137,7 @@ impl LogBuffer {
             sent,
             kinds: UntypedCounts::default(),
             skipped: 0,
+            parsed_locally: 0,
             has_successor: false,
             sorted_until: 0,
             options,
@@ -138,7 +145,7 @@ impl LogBuffer {
             ends: VecDeque::new(),
             skipping: false,
             ended: false,
-            sorted_batches: None,
+            sorted: None,
             stream: None,
             backoff: StreamBackoff::default(),
             was_stream_refused: false,
@@ -149,45 +156,9 @@ impl LogBuffer {
         }
     }
 
-    /// Creates the buffer of a [sorted](crate::sorted) stream, which holds encoded events.
-    pub fn sorted(stream: String, options: &DecoderOptions) -> Self {
-        Self { sorted_batches: Some(0), ..Self::new(stream, options, SendProgress::default()) }
-    }
-
-    pub const fn is_sorted(&self) -> bool {
-        self.sorted_batches.is_some()
-    }
-
     /// Returns whether the next records have already been analyzed in sorted order.
     pub fn is_repeating(&self) -> bool {
         self.is_ready() && self.sent.offset() < self.sorted_until
-    }
-
-    /// Appends the next batch of a sorted stream.
-    pub fn push_sorted(&mut self, batch: EventBatch) -> Result<(), message::Error> {
-        let Some(number) = &mut self.sorted_batches else { return Ok(()) };
-        if batch.events.is_empty() {
-            return Ok(());
-        }
-
-        let start_time = batch.merge_time();
-        let latest = batch.latest();
-        let events = batch.events.len();
-        sorted::encode(batch, *number, &mut self.buffer)?;
-        *number += 1;
-
-        let offset = self.sent.offset() + self.buffer.len() as u64;
-        let kinds = UntypedCounts::default();
-        self.ends.push_back(BatchEnd {
-            offset,
-            events,
-            start_time,
-            latest,
-            settings: None,
-            clock: None,
-            kinds,
-        });
-        Ok(())
     }
 
     pub(super) fn first_batch_len(&self) -> usize {
@@ -213,7 +184,12 @@ impl LogBuffer {
 
     /// Returns whether more should be decoded, given that the first `in_flight` bytes will leave.
     fn has_room(&self, in_flight: usize) -> bool {
-        self.ends.is_empty() || self.buffer.len() < CHUNK_BYTES + in_flight
+        self.ends.is_empty() || self.pending_len() < CHUNK_BYTES + in_flight
+    }
+
+    /// Returns the length of the unacknowledged records, also of those that only a node holds.
+    fn pending_len(&self) -> usize {
+        self.buffer.len().max(self.decoded_until().saturating_sub(self.sent.offset()) as usize)
     }
 
     /// Returns whether there is anything to send.
@@ -382,11 +358,13 @@ impl LogBuffer {
         while !self.skipping
             && let Some(batch) = self.lookahead.next_batch(flush)
         {
+            self.parsed_locally += batch.events.len() as u64;
             let mut kinds = UntypedCounts::default();
             kinds.observe(&batch);
             self.ends.push_back(BatchEnd {
                 offset: batch.end_offset,
                 events: batch.events.len(),
+                weight: 0,
                 start_time: batch.merge_time(),
                 latest: batch.latest(),
                 settings: self.lookahead.time_settings(),
@@ -420,11 +398,13 @@ impl LogBuffer {
 
     /// Applies a response and returns whether the position advanced.
     pub fn acknowledge(&mut self, appended: AppendOutcome) -> bool {
-        let advanced = self.sent.advance(appended).min(self.buffer.len());
+        let pending = self.pending_len();
+        let advanced = self.sent.advance(appended).min(pending);
         let offset = self.sent.offset();
         if advanced > 0 {
-            self.sent.tail = Fingerprint::from_tail(&self.buffer[..advanced]);
-            self.buffer.drain(..advanced);
+            let buffered = advanced.min(self.buffer.len());
+            self.sent.tail = Fingerprint::from_tail(&self.buffer[..buffered]);
+            self.buffer.drain(..buffered);
             while let Some(end) = self.ends.pop_front_if(|end| end.offset <= offset) {
                 self.kinds.add(end.kinds);
                 self.sent.clock = end.clock;

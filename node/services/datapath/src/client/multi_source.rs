@@ -4,8 +4,7 @@
 //! passes that to `request`. A log's `ends` describe its buffered batches, oldest first.
 
 use super::LogBuffer;
-use super::previewing::uses_previews;
-use crate::limits::{MAX_PART_EVENTS, MAX_SOURCES_PER_REQUEST, PART_BYTES};
+use crate::limits::{MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS, MAX_SOURCES_PER_REQUEST, PART_BYTES};
 use crate::message::{DataRequest, Durability, MixedSection, SectionForm, SourceSection, encode};
 use domain::Timestamp;
 use domain::limits::LATE_SECONDS;
@@ -28,13 +27,13 @@ pub fn request(
             SourceSection { source, options: log.options(now), at, length: length as u32 };
         let form = log.form();
         pieces.push(MixedSection { section, form });
-        if !matches!(form, SectionForm::Previewed(_)) {
+        if form.holder().is_none() {
             bytes.extend_from_slice(log.next_bytes(length)?);
         }
     }
 
     // The oldest request that can express the sections is the one that most nodes accept.
-    let request = if uses_previews(logs, lengths) {
+    let request = if pieces.iter().any(|piece| piece.form.holder().is_some()) {
         DataRequest::MixedAppend { durability, pieces }
     } else if pieces.iter().any(|piece| piece.form == SectionForm::Sorted) {
         let mark = |piece: MixedSection| (piece.section, piece.form == SectionForm::Sorted);
@@ -68,6 +67,7 @@ pub fn earliest(logs: &[&mut LogBuffer], is_strict: bool) -> BTreeMap<usize, usi
     let mut lengths = BTreeMap::new();
     let mut bytes = 0;
     let mut events = 0;
+    let mut weight = 0;
     let mut horizon = Timestamp::from_micros(i64::MAX);
     while let Some(Head { start_time, index, batch }) = heads.pop_first() {
         let log = &logs[index];
@@ -76,9 +76,13 @@ pub fn earliest(logs: &[&mut LogBuffer], is_strict: bool) -> BTreeMap<usize, usi
         let length = end.offset.saturating_sub(log.sent.offset()) as usize;
         bytes += length - before.unwrap_or(0);
         events += end.events;
+        weight += end.weight;
 
         let is_source_allowed = before.is_some() || lengths.len() < MAX_SOURCES_PER_REQUEST;
-        let fits = is_source_allowed && bytes <= PART_BYTES && events <= MAX_PART_EVENTS;
+        let fits = is_source_allowed
+            && bytes <= PART_BYTES
+            && events <= MAX_PART_EVENTS
+            && weight <= MAX_MESSAGE_WEIGHT;
         // A log's section is decoded with one set of time settings, such as the year and the zone.
         if !fits || start_time > Some(horizon) || end.settings != log.next_settings() {
             break;

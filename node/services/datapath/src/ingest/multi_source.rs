@@ -8,10 +8,11 @@
 //! estimated size after decoding.
 
 use super::previews::Previews;
-use super::{Decoded, Ingest, acknowledged, check_names, ingest_span};
+use super::{Decoded, Ingest, check_names, ingest_span};
 use crate::limits::{APPEND_TIMEOUT, MAX_MESSAGE_BYTES, MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS};
-use crate::message::{DataResponse, Durability, MixedSection, SectionForm, SiteChoice};
-use crate::sorted::is_sorted_stream;
+use crate::message::{self, DataResponse, Durability, MixedSection, SectionForm, SiteChoice};
+use crate::sorted::{is_sorted_stream, log_name};
+use archive::PositionedBatch;
 use domain::Text;
 use parsers::DecoderOptions;
 use std::sync::Arc;
@@ -34,8 +35,6 @@ impl Ingest {
             Err(reason) => return DataResponse::Refused(reason),
         };
 
-        // A replay sends finished files instead of live logs.
-        let is_replay = site.as_ref().is_some_and(|site| site.is_replay);
         let analysis = async {
             // Without a site, each event goes to the node that owns its entity.
             let Some(site) = self.choose_site(site.clone()) else {
@@ -50,7 +49,7 @@ impl Ingest {
 
         let span = ingest_span(sections.iter().flat_map(|(_, decoded)| &decoded.batches));
         // A sorted stream holds a log's events in time order, under a name with a suffix. The
-        // sender sends the log itself afterwards, and only that is archived.
+        // records are archived and counted in the log's own order instead.
         let logs = sections.iter().filter(|(source, _)| !is_sorted_stream(source));
         let received: Vec<_> = logs.map(|(source, decoded)| decoded.received(source)).collect();
         let analysis = analysis.instrument(span);
@@ -59,17 +58,12 @@ impl Ingest {
             Err(reason) => return DataResponse::Retry(reason),
         };
 
-        let rules = self.rules.current();
         let mut outcomes = Vec::with_capacity(sections.len());
         for ((source, decoded), analyzed_by) in sections.iter().zip(analyzed) {
-            // The records of a sorted stream are counted when its log follows.
             if !is_sorted_stream(source) {
-                self.stats.quality.observe_log(sender, source, &decoded.batches);
-                self.stats.record_log(sender, source, is_replay, &decoded.tally(&rules));
+                self.count(sender, source, site.as_ref(), decoded);
             }
-            let mut outcome = acknowledged(&decoded.decoder, analyzed_by);
-            outcome.quarantined.extend_from_slice(&decoded.previewed_samples);
-            outcomes.push(outcome);
+            outcomes.push(decoded.outcome(analyzed_by));
         }
         DataResponse::MultiAppend(outcomes)
     }
@@ -85,9 +79,11 @@ async fn decode_all(
 ) -> Result<Vec<(Text, Decoded)>, String> {
     check_names(pieces.iter().map(|piece| &piece.section.source))?;
     let too_large = || "request too large: send each source separately".to_owned();
-    // A lone sorted section is exempt, because its batch cannot be divided. It has fit into the
-    // request, and so fits into a message.
-    let is_exempt = matches!(pieces[..], [MixedSection { form: SectionForm::Sorted, .. }]);
+    // A lone sorted section is exempt, because its batch cannot be divided.
+    let is_exempt = matches!(
+        pieces[..],
+        [MixedSection { form: SectionForm::Sorted | SectionForm::SortedByNode(_), .. }]
+    );
     let declared: usize = pieces.iter().map(|piece| piece.section.length as usize).sum();
     if declared.max(bytes.len()) > MAX_MESSAGE_BYTES && !is_exempt {
         return Err(too_large());
@@ -107,7 +103,20 @@ async fn decode_all(
                 // A section holds only complete records, so it is decoded as its source's end.
                 Decoded::decode(&section.source, options, at, payload()?, true).await
             }
-            SectionForm::Sorted => Decoded::sorted(&section.options, at, payload()?)?,
+            SectionForm::Sorted => {
+                previews.discard(sender, log_name(&section.source));
+                // These events arrived in the encoding for the owner, so they need no weight.
+                Decoded::sorted(&section, read_sorted(payload()?)?)
+            }
+            SectionForm::SortedByNode(id) => {
+                let batches = previews.copy_sorted(sender, id, &section, parsers);
+                let batches = batches.ok_or("the sort has ended")?;
+                let held = batches.iter().flat_map(|positioned| &positioned.batch.events);
+                Decoded {
+                    weight: held.map(parsers::weight).sum(),
+                    ..Decoded::sorted(&section, batches)
+                }
+            }
             SectionForm::Previewed(id) => {
                 previews.take(sender, id, &section, parsers).ok_or("the preview has ended")?
             }
@@ -116,10 +125,25 @@ async fn decode_all(
         events +=
             decoded.batches.iter().map(|positioned| positioned.batch.events.len()).sum::<usize>();
         weight += decoded.weight;
-        if events > MAX_PART_EVENTS || weight > MAX_MESSAGE_WEIGHT {
+        if events > MAX_PART_EVENTS || (weight > MAX_MESSAGE_WEIGHT && !is_exempt) {
             return Err(too_large());
         }
         sections.push((section.source, decoded));
     }
     Ok(sections)
+}
+
+/// Decodes the events that a sender has sorted itself.
+fn read_sorted(bytes: &[u8]) -> Result<Vec<PositionedBatch>, String> {
+    let batches =
+        message::events::read(bytes).map_err(|error| format!("malformed events: {error}"))?;
+    if !batches.iter().flat_map(|batch| [batch.start, batch.end]).is_sorted() {
+        return Err("malformed events: the batches overlap".into());
+    }
+
+    let with_start = |batch: message::OwnerBatch| PositionedBatch {
+        start: batch.start,
+        batch: batch.into_batch(),
+    };
+    Ok(batches.into_iter().map(with_start).collect())
 }

@@ -6,51 +6,38 @@
 //!
 //! A preview is only a cache. On any obstacle the node drops it and refuses the request, and the
 //! sender, which still has the bytes, decodes and sends them itself.
+//!
+//! The preview of a file that turns out to be unsorted continues as a *sort*.
 
 mod decoding;
+mod sorts;
+mod table;
 
 use super::{Decoded, check_names};
-use crate::client::decoder;
-use crate::limits::{MAX_PREVIEW_BYTES, MAX_PREVIEWS, PREVIEW_IDLE_TIMEOUT};
+use crate::limits::MAX_PREVIEW_BYTES;
 use crate::message::{DataResponse, PreviewChunk, PreviewOutline, PreviewPosition, SourceSection};
 use decoding::{HeldBatch, PreviewDecoder};
-use domain::{Text, lock};
 use flow_control::reorder::OrderCheck;
-use parsers::{Parsers, RecordNotes};
-use std::collections::{BTreeMap, VecDeque};
+use parsers::Parsers;
+use sorts::Sort;
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
+use table::{LogKey, Table};
 use tokio::sync::Semaphore;
-use tokio::task::JoinSet;
-use tokio::time::sleep;
-
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct PreviewKey {
-    sender: Text,
-    source: Text,
-}
-
-impl PreviewKey {
-    fn new(sender: &str, source: &Text) -> Self {
-        Self { sender: sender.into(), source: source.clone() }
-    }
-}
 
 struct Preview {
-    /// Distinguishes two processes that send one source under the same name.
-    id: u64,
     parsers: Parsers,
     /// `None` while a request uses it, and after the log's end.
     decoder: Option<Box<PreviewDecoder>>,
     has_ended: bool,
     batches: VecDeque<HeldBatch>,
-    /// Drops the preview if its sender does not return.
-    expiry: JoinSet<()>,
 }
 
-/// The previews of a node.
+/// The previews and sorts of a node.
 pub struct Previews {
-    open: Arc<Mutex<BTreeMap<PreviewKey, Preview>>>,
+    open: Table<Preview>,
+    sorts: Table<Sort>,
     /// One permit for each byte of held batches.
     memory: Arc<Semaphore>,
     next_id: AtomicU64,
@@ -59,7 +46,8 @@ pub struct Previews {
 impl Default for Previews {
     fn default() -> Self {
         Self {
-            open: Arc::default(),
+            open: Table::default(),
+            sorts: Table::default(),
             memory: Arc::new(Semaphore::new(MAX_PREVIEW_BYTES)),
             next_id: AtomicU64::new(0),
         }
@@ -78,9 +66,9 @@ impl Previews {
         if let Err(reason) = check_names([&chunk.source].into_iter()) {
             return DataResponse::Refused(reason);
         }
-        let key = PreviewKey::new(sender, &chunk.source);
+        let key = LogKey::new(sender, &chunk.source);
         let Some(outline) = self.try_extend(&key, chunk, bytes, parsers).await else {
-            lock(&self.open).remove(&key);
+            self.open.discard(&key);
             return DataResponse::Refused("these records must be sent without a preview".into());
         };
         DataResponse::Previewed(outline)
@@ -88,7 +76,7 @@ impl Previews {
 
     async fn try_extend(
         &self,
-        key: &PreviewKey,
+        key: &LogKey,
         chunk: PreviewChunk,
         bytes: &[u8],
         parsers: &Parsers,
@@ -101,15 +89,14 @@ impl Previews {
                 (self.start(key, parsers)?, Box::new(decoder))
             }
             PreviewPosition::Probe { from, sort_limit } => {
+                let id = self.start(key, parsers)?;
                 // This log's turn may be far off, so leave room for those that are being appended.
-                // A probe that goes on after this chunk may take another quarter.
-                let divisor = if end.is_some() { 4 } else { 2 };
-                if self.memory.available_permits() < MAX_PREVIEW_BYTES / divisor {
+                if self.memory.available_permits() < MAX_PREVIEW_BYTES / 4 {
                     return None;
                 }
                 let mut decoder = PreviewDecoder::new(options, &from);
                 decoder.order = Some(OrderCheck::new(parsers::weight, sort_limit));
-                (self.start(key, parsers)?, Box::new(decoder))
+                (id, Box::new(decoder))
             }
             PreviewPosition::Continue { preview, offset } => {
                 let mut decoder = self.take_decoder(key, preview, offset)?;
@@ -144,27 +131,25 @@ impl Previews {
     }
 
     /// Replaces a log's preview with an empty one, and returns its ID.
-    fn start(&self, key: &PreviewKey, parsers: &Parsers) -> Option<u64> {
-        let mut open = lock(&self.open);
-        open.remove(key);
-        if open.len() >= MAX_PREVIEWS {
+    fn start(&self, key: &LogKey, parsers: &Parsers) -> Option<u64> {
+        self.open.discard(key);
+        self.sorts.discard(key);
+        if self.open.is_full() {
             return None;
         }
 
         let id = self.next_id.fetch_add(1, Ordering::Relaxed);
         let preview = Preview {
-            id,
             parsers: parsers.clone(),
             decoder: None,
             has_ended: false,
             batches: VecDeque::new(),
-            expiry: self.expire_later(key),
         };
-        open.insert(key.clone(), preview);
+        self.open.insert(key, id, Box::new(preview));
         Some(id)
     }
 
-    fn take_decoder(&self, key: &PreviewKey, id: u64, offset: u64) -> Option<Box<PreviewDecoder>> {
+    fn take_decoder(&self, key: &LogKey, id: u64, offset: u64) -> Option<Box<PreviewDecoder>> {
         self.update(key, id, |preview| preview.decoder.take_if(|own| own.received() == offset))
     }
 
@@ -178,7 +163,7 @@ impl Previews {
     ) -> Option<Decoded> {
         let start = section.at.as_ref().map_or(0, |at| at.offset);
         let end = start.checked_add(section.length.into())?;
-        let key = PreviewKey::new(sender, &section.source);
+        let key = LogKey::new(sender, &section.source);
         let batches: Vec<HeldBatch> = self.update(&key, id, |preview| {
             // New parsers may mask fields that these events expose.
             if preview.parsers != *parsers || preview.batches.front()?.positioned.start != start {
@@ -188,53 +173,37 @@ impl Previews {
             Some(preview.batches.drain(..=last).collect())
         })?;
 
-        let mut decoded = Decoded {
-            decoder: decoder(&section.options, Some(&batches.last()?.end)),
-            batches: Vec::with_capacity(batches.len()),
-            weight: 0,
-            rejections: Vec::new(),
-            notes: RecordNotes::default(),
-            previewed_samples: Vec::new(),
-        };
-        for batch in batches {
-            batch.add_to(&mut decoded);
-        }
-        Some(decoded)
+        HeldBatch::join(batches, &section.options)
     }
 
-    /// Drops the preview of a log whose sender has gone on without it.
-    pub(super) fn discard(&self, sender: &str, source: &Text) {
-        lock(&self.open).remove(&PreviewKey::new(sender, source));
+    /// Drops the preview or sort of a log whose sender has gone on without it.
+    pub fn discard(&self, sender: &str, source: &str) {
+        let key = LogKey::new(sender, source);
+        self.open.discard(&key);
+        self.sorts.discard(&key);
+    }
+
+    /// Postpones the expiry of a sender's previews and sorts, and returns the IDs that exist.
+    pub fn keep_alive(&self, sender: &str, ids: &BTreeSet<u64>) -> BTreeSet<u64> {
+        &self.open.keep_alive(sender, ids) | &self.sorts.keep_alive(sender, ids)
     }
 
     /// Applies `change` to a preview, which is dropped if that fails or leaves nothing to do.
     fn update<T>(
         &self,
-        key: &PreviewKey,
+        key: &LogKey,
         id: u64,
         change: impl FnOnce(&mut Preview) -> Option<T>,
     ) -> Option<T> {
-        let mut open = lock(&self.open);
-        let preview = open.get_mut(key).filter(|preview| preview.id == id)?;
-        let result = change(preview);
-        if result.is_none() || (preview.has_ended && preview.batches.is_empty()) {
-            open.remove(key);
-        } else {
-            preview.expiry = self.expire_later(key);
+        let mut is_spent = false;
+        let result = self.open.update(key, id, |preview| {
+            let result = change(preview);
+            is_spent = preview.has_ended && preview.batches.is_empty();
+            result
+        })?;
+        if result.is_none() || is_spent {
+            self.open.take(key, id);
         }
         result
-    }
-
-    fn expire_later(&self, key: &PreviewKey) -> JoinSet<()> {
-        let open = Arc::downgrade(&self.open);
-        let key = key.clone();
-        let mut expiry = JoinSet::new();
-        expiry.spawn(async move {
-            sleep(PREVIEW_IDLE_TIMEOUT).await;
-            if let Some(open) = open.upgrade() {
-                lock(&open).remove(&key);
-            }
-        });
-        expiry
     }
 }

@@ -52,6 +52,7 @@ pub struct PreviewOutline {
 pub struct BatchOutline {
     pub end_offset: u64,
     pub events: usize,
+    pub weight: usize,
     pub start_time: Option<Timestamp>,
     pub latest: Option<Timestamp>,
     pub settings: Option<TimeSettings>,
@@ -67,6 +68,18 @@ pub enum SectionForm {
     Sorted,
     /// The preview with this ID holds the events, so the payload omits the section.
     Previewed(u64),
+    /// Like `Previewed`, for sorted events that the sort with this ID holds.
+    SortedByNode(u64),
+}
+
+impl SectionForm {
+    /// Returns the ID of the preview or sort that holds the events.
+    pub(crate) const fn holder(self) -> Option<u64> {
+        match self {
+            Self::Previewed(id) | Self::SortedByNode(id) => Some(id),
+            Self::Raw | Self::Sorted => None,
+        }
+    }
 }
 
 /// A section of an append that mixes forms.

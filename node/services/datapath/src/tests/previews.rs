@@ -2,12 +2,11 @@
 
 use super::streams::{SITE, call, call_once, long_lines, operator, options, three_nodes};
 use super::*;
-use crate::client::{IngestClient, LogBuffer, OrderProbe};
+use crate::client::{IngestClient, LogBuffer, OrderProbe, ProbeOutcome};
 use crate::message::{
     DataRequest, DataResponse, DecoderStart, LogEnd, MixedSection, PreviewChunk, PreviewPosition,
     SectionForm, SiteChoice, SourceSection,
 };
-use flow_control::reorder::OrderVerdict;
 
 /// The way in which a test reads its logs.
 #[derive(Clone, Copy, PartialEq)]
@@ -70,9 +69,15 @@ impl<'a> Sender<'a> {
     }
 
     /// Has the node check the order of `text`, as the content of the log with this index.
-    async fn probe(&mut self, index: usize, text: &[u8]) -> OrderVerdict {
+    async fn probe(&mut self, index: usize, text: &[u8]) -> ProbeOutcome {
         let mut probe = OrderProbe::new(&mut self.inputs[index].log, 8 << 20);
-        probe.push(&mut self.client, text, Some(LogEnd::Whole)).await.unwrap()
+        for chunk in text.chunks(limits::CHUNK_BYTES) {
+            let end = (chunk.len() < limits::CHUNK_BYTES).then_some(LogEnd::Whole);
+            if let Some(outcome) = probe.push(&mut self.client, chunk, end).await {
+                return outcome;
+            }
+        }
+        panic!("the probe has not ended")
     }
 
     async fn send_round(&mut self) {
@@ -123,7 +128,7 @@ async fn send(texts: &[&[u8]], mode: Mode) -> Outcome {
     let mut sender = Sender::new(&transport, texts, mode);
     if mode == Mode::Probed {
         for (index, text) in texts.iter().enumerate() {
-            assert!(matches!(sender.probe(index, text).await, OrderVerdict::InOrder { .. }));
+            assert!(matches!(sender.probe(index, text).await, ProbeOutcome::InOrder { .. }));
         }
     }
     sender.finish().await;
@@ -217,11 +222,11 @@ async fn file_that_has_changed_since_its_probe_is_sent_as_it_is_now() {
     let cluster = three_nodes();
     let nodes = [cluster.start(1).await, cluster.start(2).await, cluster.start(3).await];
     let transport = operator(&cluster, "me");
-    let unsorted = long_lines("Jan 10 10:00:09", 1) + &long_lines("Jan 10 10:00:00", 1);
-    let grown = unsorted.repeat(2);
+    let probed = long_lines("Jan 10 10:00:00", 2);
+    let grown = probed.repeat(2);
     let mut sender = Sender::new(&transport, &[grown.as_bytes()], Mode::Probed);
 
-    assert_eq!(sender.probe(0, unsorted.as_bytes()).await, OrderVerdict::MayNeedSorting);
+    assert!(matches!(sender.probe(0, probed.as_bytes()).await, ProbeOutcome::InOrder { .. }));
     sender.finish().await;
     assert_eq!((sender.inputs[0].log.sent.counts.events, sender.previewed), (4, 0));
     for node in nodes {

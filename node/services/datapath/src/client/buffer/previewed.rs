@@ -7,9 +7,7 @@ use super::resumption::{PlannedStream, StreamBackoff};
 use super::{BatchEnd, LogBuffer};
 use crate::client::probing::ProbedChunk;
 use crate::limits::CHUNK_BYTES;
-use crate::message::{
-    BatchOutline, DecoderStart, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm,
-};
+use crate::message::{DecoderStart, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm};
 use domain::Timestamp;
 use std::collections::VecDeque;
 
@@ -40,8 +38,7 @@ impl LogBuffer {
     pub(crate) fn form(&self) -> SectionForm {
         match self.preview.as_ref().and_then(|preview| preview.id) {
             Some(id) => SectionForm::Previewed(id),
-            None if self.is_sorted() => SectionForm::Sorted,
-            None => SectionForm::Raw,
+            None => self.sorted.as_ref().map_or(SectionForm::Raw, |sorted| sorted.form),
         }
     }
 
@@ -138,30 +135,22 @@ impl LogBuffer {
         preview.end.at = Some(outline.end);
 
         for batch in outline.batches {
-            let BatchOutline {
-                end_offset: offset,
-                events,
-                start_time,
-                latest,
-                settings,
-                clock,
-                kinds,
-            } = batch;
+            let offset = batch.end_offset;
             let start = self.sent.offset() + self.buffer.len() as u64;
             let batch_len = (offset.saturating_sub(start) as usize).min(preview.received);
             preview.received -= batch_len;
             self.buffer.extend(self.backlog.take(batch_len));
 
-            let clock = Some(clock);
-            preview.end.clock = clock;
+            preview.end.clock = Some(batch.clock);
             self.ends.push_back(BatchEnd {
                 offset,
-                events,
-                start_time,
-                latest,
-                settings,
-                clock,
-                kinds,
+                events: batch.events,
+                weight: batch.weight,
+                start_time: batch.start_time,
+                latest: batch.latest,
+                settings: batch.settings,
+                clock: Some(batch.clock),
+                kinds: batch.kinds,
             });
         }
 
@@ -186,6 +175,9 @@ impl LogBuffer {
         }
 
         self.lookahead = preview.end.decoder(self.options.clone());
+        if let Some(settings) = self.ends.back().and_then(|end| end.settings) {
+            self.lookahead.separate_from(settings);
+        }
         self.decode_backlog();
         if preview.is_idle {
             self.flush();

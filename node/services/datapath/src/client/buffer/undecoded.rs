@@ -6,7 +6,7 @@
 
 use super::LogBuffer;
 use crate::limits::CHUNK_BYTES;
-use crate::message::{LogEnd, StreamChunk, StreamProgress, StreamStart};
+use crate::message::{DecoderStart, LogEnd, StreamChunk, StreamProgress, StreamStart};
 use domain::Timestamp;
 use host::{END_BYTES, Fingerprint, read};
 use std::collections::VecDeque;
@@ -53,6 +53,16 @@ impl LogBuffer {
     /// first push.
     pub fn allow_streaming(&mut self) {
         self.reads_ahead = true;
+        self.resume_stream(None);
+    }
+
+    /// Moves a file past the records that a sort has stored. Call it before the first push.
+    pub fn skip_to(&mut self, position: DecoderStart, tail: Fingerprint) {
+        let Some(at) = position.at else { return };
+        self.sent.counts = at.counts;
+        self.sent.at = Some(*at);
+        self.sent.clock = position.clock;
+        self.sent.tail = tail;
         self.resume_stream(None);
     }
 
@@ -118,7 +128,7 @@ impl LogBuffer {
         // A log that fits into one request gains nothing from a stream.
         let is_unopened = self.stream.as_ref().is_some_and(|stream| stream.id.is_none());
         if is_unopened && self.backlog.bytes.len() < CHUNK_BYTES {
-            self.stop_streaming();
+            self.switch_to_appends();
         }
         self.decode_backlog();
     }
@@ -170,7 +180,12 @@ impl LogBuffer {
         let Some(stream) = &self.stream else { return };
         self.was_stream_refused = stream.id.is_none();
         self.backoff.record(stream.from..self.sent.offset(), stream.received as u64);
-        if self.may_preview() && !self.backlog.bytes.is_empty() {
+        self.switch_to_appends();
+    }
+
+    /// Ends a stream, if there is one, and still leaves the decoding to the node where possible.
+    pub(crate) fn switch_to_appends(&mut self) {
+        if self.is_undecoded() && self.may_preview() && !self.backlog.bytes.is_empty() {
             self.start_preview(VecDeque::new());
         } else {
             self.stop_streaming();

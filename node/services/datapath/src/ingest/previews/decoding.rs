@@ -3,6 +3,7 @@
 //! The sender must be able to resend any batch raw, so one that would not fit into a request ends
 //! the preview.
 
+use crate::client::decoder;
 use crate::ingest::{Decoded, untyped_counts, with_notes, within_limits};
 use crate::limits::{CHUNK_BYTES, MAX_OUTLINE_BATCHES, PART_BYTES};
 use crate::message::{BatchOutline, DecoderStart, LogEnd, quarantine_samples};
@@ -25,7 +26,7 @@ pub(super) struct HeldBatch {
     pub end: Checkpoint,
     pub clock: ClockState,
     settings: Option<TimeSettings>,
-    weight: usize,
+    pub weight: usize,
     rejections: Vec<Rejection>,
     samples: Vec<QuarantineSample>,
     notes: RecordNotes,
@@ -38,6 +39,7 @@ impl HeldBatch {
         BatchOutline {
             end_offset: batch.end_offset,
             events: batch.events.len(),
+            weight: self.weight,
             start_time: batch.merge_time(),
             latest: batch.latest(),
             settings: self.settings,
@@ -46,12 +48,17 @@ impl HeldBatch {
         }
     }
 
-    pub fn add_to(self, decoded: &mut Decoded) {
-        decoded.batches.push(self.positioned);
-        decoded.weight += self.weight;
-        decoded.rejections.extend(self.rejections);
-        decoded.previewed_samples.extend(self.samples);
-        decoded.notes.append(self.notes);
+    /// Joins consecutive batches, as if they had been decoded at once.
+    pub fn join(batches: Vec<Self>, options: &DecoderOptions) -> Option<Decoded> {
+        let mut decoded = Decoded::empty(decoder(options, Some(&batches.last()?.end)));
+        for held in batches {
+            decoded.batches.push(held.positioned);
+            decoded.weight += held.weight;
+            decoded.rejections.extend(held.rejections);
+            decoded.previewed_samples.extend(held.samples);
+            decoded.notes.append(held.notes);
+        }
+        Some(decoded)
     }
 }
 

@@ -1,0 +1,180 @@
+//! Starts, fills and ends the [sorted pass](crate::sorting) of a feed.
+
+use super::{ActiveLog, Feed, ReadOutcome, Reader};
+use crate::adapters::positions::SortProgress;
+use crate::sorting::{self, FileOrder, PlannedReader, SortedPass, UnpackedInput};
+use crate::{Error, SAVE_INTERVAL, ShipperContext};
+use datapath::client::IngestClient;
+use datapath::message::DecoderStart;
+use host::{END_BYTES, Fingerprint};
+
+const ORDER_CHANGED: &str = "the records sort differently than when they were last sent, because \
+    the file, the parsers, the options or the release have changed; analyzing them again, so \
+    findings may count some events twice";
+
+impl Feed {
+    /// Starts a sorted pass if this is a file that is out of order. The buffers of all files may
+    /// take `limit` more bytes; returns how many this one takes.
+    pub async fn sort(
+        &mut self,
+        ctx: &mut ShipperContext,
+        client: &mut IngestClient<'_>,
+        limit: usize,
+        on_progress: &mut impl FnMut(u64),
+    ) -> Result<usize, Error> {
+        let (Some(file), Some(current)) = (&self.file, &mut self.current) else { return Ok(0) };
+        let position = &current.position;
+
+        // The cluster recognizes resent records only in the order in which they were first sent. If
+        // it has analyzed some beyond `from`, a new sorted pass would count them twice.
+        let analyzed_until = current.before.end.max(current.log.sorted_until);
+        let is_analyzed = analyzed_until > current.from;
+        let earlier = position.earlier_sort();
+        if earlier.is_none() && is_analyzed {
+            return Ok(0);
+        }
+
+        let opened = PlannedReader::open(file, position, limit, &ctx.text_budget).await?;
+        let Some(mut reader) = opened else { return Ok(0) };
+        let probed = sorting::probe(&mut reader, client, &mut current.log).await?;
+        match FileOrder::decide(reader, position, &ctx.config.options, probed, &mut current.log)
+            .await?
+        {
+            FileOrder::InOrder { buffered_bytes, unpacked } => {
+                if earlier.is_some() && !is_analyzed {
+                    self.warn_of_changed_order(ctx);
+                }
+                self.reuse(unpacked);
+                Ok(buffered_bytes)
+            }
+            FileOrder::Unsorted(pass) => {
+                if earlier.is_some_and(|plan| plan != pass.plan()) {
+                    self.warn_of_changed_order(ctx);
+                }
+                self.sorting = Some(pass);
+                self.fill_sorted(ctx, client, on_progress).await?;
+                Ok(self.sorting.as_deref().map_or(0, SortedPass::first_buffered_bytes))
+            }
+        }
+    }
+
+    fn warn_of_changed_order(&mut self, ctx: &ShipperContext) {
+        self.warn_once(ctx, Some(ORDER_CHANGED.to_owned()));
+    }
+
+    /// Sorts until there is enough to send. That may take the whole file, so `on_progress` is
+    /// called with the bytes by which this feed has advanced meanwhile.
+    pub(super) async fn fill_sorted(
+        &mut self,
+        ctx: &mut ShipperContext,
+        client: &mut IngestClient<'_>,
+        on_progress: &mut impl FnMut(u64),
+    ) -> Result<(), Error> {
+        let progress_before = self.progress();
+        let mut reported_at = ctx.now();
+        while let (Some(pass), Some(current)) = (&mut self.sorting, &mut self.current)
+            && pass.wants_more()
+        {
+            // A node also refuses a sort when new parsers may mask fields.
+            if pass.has_lost_node()
+                && !client.is_preparing_paused()
+                && let Ok(parsers) = ctx.cluster.parsers().await
+            {
+                pass.options.parsers = parsers;
+            }
+
+            let plan = pass.plan();
+            pass.advance(client, &mut current.log).await?;
+            if pass.plan() != plan {
+                self.warn_of_changed_order(ctx);
+            }
+
+            if ctx.now() >= reported_at + SAVE_INTERVAL {
+                reported_at = ctx.now();
+                self.save_position(ctx)?;
+                on_progress(self.progress().saturating_sub(progress_before));
+                client.keep_alive().await;
+            }
+        }
+
+        // A later run must know of every batch that may have been analyzed.
+        if let (Some(pass), Some(ActiveLog { position, .. })) = (&self.sorting, &self.current)
+            && (position.sorting != Some(pass.plan())
+                || position.sort_progress.order != pass.progress.order)
+        {
+            self.save_position(ctx)?;
+        }
+        Ok(())
+    }
+
+    pub fn sort_buffer_bytes(&self) -> usize {
+        self.sorting.as_deref().map_or(0, SortedPass::buffered_bytes)
+    }
+
+    /// Ends a sorted pass whose events are all acknowledged, and returns whether there was one.
+    pub async fn end_sorting(&mut self, client: &mut IngestClient<'_>) -> Result<bool, Error> {
+        let Some(pass) = self.sorting.as_mut().filter(|pass| pass.buffer.is_done()) else {
+            return Ok(false);
+        };
+        let range = pass.range();
+        client.mark_analyzed(range.clone()).await?;
+
+        let stored = pass.progress.stored.clone();
+        let unpacked = pass.take_unpacked();
+        self.reuse(unpacked);
+        // Records that an earlier pass has stored beyond this one still need their analysis.
+        if (range.start + 1..=range.end).contains(&stored.offset()) {
+            self.skip(client, range.start, stored).await?;
+        }
+
+        if let (Some(pass), Some(current)) = (self.sorting.take(), &mut self.current) {
+            self.outcome.retries += pass.buffer.sent.retries;
+            current.log.sent.analyzed_by = pass.buffer.sent.analyzed_by;
+            current.log.sorted_until = range.end;
+            current.position.sorted_until = range.end;
+            // `--again` stores the records again, but must find the same order.
+            current.position.sort_progress =
+                SortProgress { order: pass.progress.order, ..SortProgress::default() };
+        }
+        Ok(true)
+    }
+
+    /// Replaces the feed's own input, which is still at its start, with that of the sorter.
+    fn reuse(&mut self, unpacked: Option<Box<UnpackedInput>>) {
+        if let Some(unpacked) = unpacked
+            && let Some(Reader::Once(source, _)) = &mut self.reader
+        {
+            *source = unpacked.rest;
+            self.retained = Some(unpacked.text);
+        }
+    }
+
+    /// Moves the input and its log from the offset `from` to the position `to`.
+    async fn skip(
+        &mut self,
+        client: &mut IngestClient<'_>,
+        from: u64,
+        to: DecoderStart,
+    ) -> Result<(), Error> {
+        let mut read_until = from;
+        let mut last_bytes = Vec::new();
+        while read_until < to.offset() {
+            let Some((outcome, reader)) = self.read().await? else { continue };
+            self.reader = Some(reader);
+            let ReadOutcome::Bytes(bytes) = outcome else { return Err(Error::Rotated) };
+
+            last_bytes.drain(..last_bytes.len().saturating_sub(END_BYTES));
+            last_bytes.extend_from_slice(&bytes);
+            read_until += bytes.len() as u64;
+            client.keep_alive().await;
+        }
+
+        let surplus = (read_until - to.offset()) as usize;
+        let (skipped, rest) = last_bytes.split_at(last_bytes.len() - surplus);
+        if let Some(current) = &mut self.current {
+            current.log.skip_to(to, Fingerprint::from_tail(skipped));
+            current.log.push(rest);
+        }
+        Ok(())
+    }
+}
