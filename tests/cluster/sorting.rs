@@ -123,6 +123,20 @@ fn sender_takes_over_from_a_crashed_node() {
 }
 
 #[test]
+fn node_with_a_small_memory_budget_leaves_a_large_file_to_the_sender() {
+    let cluster = Cluster::start_in(Layout::one_region(3), |nodes| {
+        nodes.edit_all_configs(|config| format!("memory_mb = 512\n{config}"));
+    });
+    fs::write(cluster.dir().join("app.log"), unordered(VERY_LONG)).unwrap();
+
+    let report = finish(spawn_sender(&cluster, "")).report;
+    assert!(report["parsed_locally"].as_u64() >= Some(EVENTS), "{report}");
+    assert_records(cluster.dir(), EVENTS);
+    assert_eq!(total(&cluster, ANALYZED), EVENTS);
+    assert_eq!(total(&cluster, RECEIVED), EVENTS);
+}
+
+#[test]
 fn killed_sender_resumes_through_another_node() {
     let cluster = start(&unordered(SHORT));
     interrupt_sender(&cluster);

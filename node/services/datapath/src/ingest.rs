@@ -18,6 +18,8 @@ mod multi_source;
 mod previews;
 mod streams;
 
+pub use previews::Previews;
+
 use super::lane::call_encoded;
 use super::limits::{
     APPEND_TIMEOUT, MAX_APPEND_BYTES, MAX_APPEND_WEIGHT, MAX_PARTS_IN_FLIGHT, MAX_RECORD_BYTES,
@@ -66,7 +68,7 @@ pub struct Ingest {
     pub failed_over_at: Mutex<BTreeMap<u32, Duration>>,
     pub quota: Mutex<IngestQuota>,
     pub streams: streams::Streams,
-    pub previews: previews::Previews,
+    pub previews: Previews,
 }
 
 /// A source's event count, by the node that analyzed the events.

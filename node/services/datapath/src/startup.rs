@@ -11,7 +11,7 @@ use super::engine::{Engine, EngineDeps};
 use super::filing_replication::FilingReplicator;
 use super::hourly_counts::HourlyCounts;
 use super::identity::IdentitySite;
-use super::ingest::Ingest;
+use super::ingest::{Ingest, Previews};
 use super::layout::LayoutHistory;
 use super::ledger::Ledger;
 use super::limits::{
@@ -204,7 +204,7 @@ fn ingest(
         failed_over_at: Mutex::default(),
         quota: Mutex::default(),
         streams: Default::default(),
-        previews: Default::default(),
+        previews: Previews::within(pipeline.memory),
         archive: None,
     }
 }

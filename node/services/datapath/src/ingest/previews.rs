@@ -17,6 +17,7 @@ use super::{Decoded, check_names};
 use crate::limits::MAX_PREVIEW_BYTES;
 use crate::message::{DataResponse, PreviewChunk, PreviewOutline, PreviewPosition, SourceSection};
 use decoding::{HeldBatch, PreviewDecoder};
+use domain::MemoryBudget;
 use flow_control::reorder::OrderCheck;
 use parsers::Parsers;
 use sorts::Sort;
@@ -40,21 +41,22 @@ pub struct Previews {
     sorts: Table<Sort>,
     /// One permit for each byte of held batches.
     memory: Arc<Semaphore>,
+    capacity: usize,
     next_id: AtomicU64,
 }
 
-impl Default for Previews {
-    fn default() -> Self {
+impl Previews {
+    pub fn within(budget: MemoryBudget) -> Self {
+        let capacity = budget.scale(MAX_PREVIEW_BYTES);
         Self {
             open: Table::default(),
             sorts: Table::default(),
-            memory: Arc::new(Semaphore::new(MAX_PREVIEW_BYTES)),
+            memory: Arc::new(Semaphore::new(capacity)),
+            capacity,
             next_id: AtomicU64::new(0),
         }
     }
-}
 
-impl Previews {
     /// Decodes `bytes`, holds their events, and returns the outline of their batches.
     pub async fn extend(
         &self,
@@ -91,7 +93,7 @@ impl Previews {
             PreviewPosition::Probe { from, sort_limit } => {
                 let id = self.start(key, parsers)?;
                 // This log's turn may be far off, so leave room for those that are being appended.
-                if self.memory.available_permits() < MAX_PREVIEW_BYTES / 4 {
+                if self.memory.available_permits() < self.capacity / 4 {
                     return None;
                 }
                 let mut decoder = PreviewDecoder::new(options, &from);
