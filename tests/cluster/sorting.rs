@@ -7,8 +7,10 @@ use crate::support::nodes::Layout;
 use crate::support::queries::site_owner;
 use crate::support::scenarios::archive::assert_records;
 use crate::support::wait::WAIT_TIMEOUT;
+use flate2::write::GzEncoder;
 use serde_json::Value;
 use std::fs;
+use std::io::Write as _;
 use tokio::time::Instant;
 
 const ANALYZED: &str = "watchfire_events_total";
@@ -146,6 +148,36 @@ fn killed_sender_resumes_through_another_node() {
     assert_records(cluster.dir(), EVENTS);
     assert_eq!(total(&cluster, ANALYZED), EVENTS);
     assert_eq!(total(&cluster, RECEIVED), EVENTS);
+}
+
+/// Replaces the log with a compressed file of this content, as rotation does.
+fn compress(cluster: &Cluster, log: &str) {
+    let mut encoder = GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    encoder.write_all(log.as_bytes()).unwrap();
+    fs::write(cluster.dir().join("app.log.1.gz"), encoder.finish().unwrap()).unwrap();
+    fs::remove_file(cluster.dir().join("app.log")).unwrap();
+}
+
+#[test]
+fn file_that_has_grown_and_been_compressed_is_resumed() {
+    let cluster = start(&unordered(SHORT));
+    interrupt_sender(&cluster);
+    compress(&cluster, &(unordered(SHORT) + &line(0, SHORT)));
+
+    cluster.run("send app.log.1.gz --year 2026");
+    assert_records(cluster.dir(), EVENTS + 1);
+    assert_eq!(total(&cluster, ANALYZED), EVENTS + 1);
+}
+
+#[test]
+fn compressed_newest_first_file_is_not_analyzed_again() {
+    let cluster = start(&newest_first(LONG));
+    finish(spawn_sender(&cluster, ""));
+    compress(&cluster, &newest_first(LONG));
+
+    cluster.run("send app.log.1.gz --year 2026 --again");
+    assert_records(cluster.dir(), EVENTS);
+    assert_eq!(total(&cluster, ANALYZED), EVENTS);
 }
 
 #[test]

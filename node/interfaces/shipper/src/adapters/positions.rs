@@ -76,6 +76,9 @@ pub struct SortPlan {
     pub limit: usize,
     /// Whether an unterminated last line is a record.
     pub is_whole: bool,
+    /// Whether the file was unpacked text, so that `length` is an offset. Earlier releases omit it.
+    #[serde(default)]
+    pub was_plain: Option<bool>,
     /// The number of earlier streams whose order could not be reproduced.
     #[serde(default)]
     pub restarts: u32,

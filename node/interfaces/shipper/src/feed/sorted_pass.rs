@@ -36,6 +36,12 @@ impl Feed {
 
         let opened = PlannedReader::open(file, position, limit, &ctx.text_budget).await?;
         let Some(mut reader) = opened else { return Ok(0) };
+        // The order may depend on the packing, and the ledger already covers the complete pass.
+        if is_analyzed && reader.has_new_packing() {
+            current.log.sorted_until = position.sorted_until;
+            return Ok(0);
+        }
+
         let probed = sorting::probe(&mut reader, client, &mut current.log).await?;
         match FileOrder::decide(reader, position, &ctx.config.options, probed, &mut current.log)
             .await?
@@ -52,7 +58,9 @@ impl Feed {
                     self.warn_of_changed_order(ctx);
                 }
                 self.sorting = Some(pass);
-                self.fill_sorted(ctx, client, on_progress).await?;
+                if let Err(error) = self.fill_sorted(ctx, client, on_progress).await {
+                    self.fail(ctx, error).await?;
+                }
                 Ok(self.sorting.as_deref().map_or(0, SortedPass::first_buffered_bytes))
             }
         }

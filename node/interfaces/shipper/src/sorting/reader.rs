@@ -34,8 +34,8 @@ pub struct PlannedReader {
     surplus: Vec<u8>,
     /// `None` if the file will be read again.
     text: Option<RetainedText>,
-    /// The bytes left of the planned length. A packed file is read to its end.
-    remaining: u64,
+    /// The bytes left of the planned length. `None` if the file is read to its end.
+    remaining: Option<u64>,
 }
 
 impl PlannedReader {
@@ -53,10 +53,14 @@ impl PlannedReader {
 
         // A compressed file is taken as complete, even if it seems to be growing.
         let is_whole = !is_growing || !matches!(input.packing(), Packing::Plain | Packing::Utf16);
-        let mut plan = SortPlan { start, length, limit, is_whole, restarts: 0 };
+        let was_plain = Some(input.packing() == Packing::Plain);
+        let mut plan = SortPlan { start, length, limit, is_whole, was_plain, restarts: 0 };
         if let Some(earlier) = position.earlier_sort() {
-            let has_shrunk = input.packing() == Packing::Plain && length < earlier.length;
-            if has_shrunk {
+            if was_plain == Some(true)
+                && earlier.was_plain != Some(false)
+                && length < earlier.length
+            {
+                // The file has shrunk.
                 plan.restarts = earlier.restarts + 1;
             } else {
                 // The pass is repeated exactly, even if the file has grown since.
@@ -77,7 +81,10 @@ impl PlannedReader {
             input: Some(input),
             surplus: Vec::new(),
             text: (!is_plain).then(|| RetainedText::new(budget.clone())),
-            remaining: if is_plain { plan.length.saturating_sub(plan.start) } else { u64::MAX },
+            remaining: plan
+                .was_plain
+                .unwrap_or(is_plain)
+                .then(|| plan.length.saturating_sub(plan.start)),
         }
     }
 
@@ -88,9 +95,14 @@ impl PlannedReader {
         Ok(())
     }
 
+    /// Returns whether the file has been compressed or decompressed since the plan was made.
+    pub fn has_new_packing(&self) -> bool {
+        self.plan.was_plain.is_some_and(|was_plain| was_plain != self.is_plain)
+    }
+
     /// Returns whether a sorter may read the file backwards.
-    pub const fn can_reread(&self) -> bool {
-        self.is_plain && self.plan.start == 0
+    pub fn can_reread(&self) -> bool {
+        self.is_plain && !self.has_new_packing() && self.plan.start == 0
     }
 
     /// Returns the input from the start of the plan, unless the file must be read again for that.
@@ -119,17 +131,25 @@ impl PlannedReader {
         .await?;
         self.input = Some(input);
 
-        // After the pass, the feed meets the error again, or reports the incomplete line.
-        if read.is_err() {
+        if let Some(remaining) = &mut self.remaining {
+            // An early end would yield other batches than a later run on the rotated copy.
+            if read? == 0 && *remaining > 0 {
+                return Err(Error::Rotated);
+            }
+            if bytes.len() as u64 > *remaining {
+                bytes.truncate(*remaining as usize);
+                self.text = None;
+            }
+            *remaining -= bytes.len() as u64;
+        } else if read.is_err() {
+            // After the pass, the feed meets the error again and reports it.
             self.text = None;
             return Ok(Some(LogEnd::Growing));
         }
-        bytes.truncate(usize::try_from(self.remaining).unwrap_or(usize::MAX));
         if bytes.is_empty() {
             return Ok(Some(if self.plan.is_whole { LogEnd::Whole } else { LogEnd::Growing }));
         }
 
-        self.remaining -= bytes.len() as u64;
         self.read_end.offset += bytes.len() as u64;
         self.read_end.tail = Fingerprint::from_tail(&bytes);
         self.surplus.extend_from_slice(&bytes);

@@ -70,3 +70,16 @@ async fn rotated_file_is_not_taken_for_the_opened_one() {
 async fn truncated_file_is_read_again() {
     assert!(second_pass(&log(|n| n * 7_919 % 12_000), 100).await.is_none());
 }
+
+#[tokio::test]
+async fn truncation_is_not_taken_for_the_end_of_the_plan() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let path = file.path();
+    std::fs::write(path, log(|n| n)).unwrap();
+    let pinned = PinnedPath::new(&InputLocation::File(path.into())).unwrap();
+    let position = PositionStore::load(path.join("none")).for_file(path, path, None).unwrap();
+    let reader = PlannedReader::open(&pinned, &position, 0, &TextBudget::default()).await;
+
+    file.as_file().set_len(0).unwrap();
+    assert!(matches!(reader.unwrap().unwrap().next_chunk().await, Err(Error::Rotated)));
+}
