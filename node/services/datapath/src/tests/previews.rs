@@ -1,6 +1,8 @@
 //! Tests logs that a node decodes ahead of their appends, against logs that the sender decodes.
 
-use super::streams::{SITE, call, call_once, long_lines, operator, options, three_nodes};
+use super::streams::{
+    SITE, call, call_node, call_once, long_lines, operator, options, three_nodes,
+};
 use super::*;
 use crate::client::{IngestClient, LogBuffer, OrderProbe, ProbeOutcome};
 use crate::message::{
@@ -40,6 +42,7 @@ impl Input<'_> {
 }
 
 struct Sender<'a> {
+    transport: &'a Transport,
     client: IngestClient<'a>,
     inputs: Vec<Input<'a>>,
     mode: Mode,
@@ -65,11 +68,14 @@ impl<'a> Sender<'a> {
             }
             inputs.push(Input { log, unread: text.chunks(100_003) });
         }
-        Self { client, inputs, mode, previewed: 0 }
+        Self { transport, client, inputs, mode, previewed: 0 }
     }
 
     /// Has the node check the order of `text`, as the content of the log with this index.
     async fn probe(&mut self, index: usize, text: &[u8]) -> ProbeOutcome {
+        // A probe does not wait for a node that is still starting.
+        call_node(self.transport, 2, &DataRequest::Ledger { source: "any".into() }, &[]).await;
+
         let mut probe = OrderProbe::new(&mut self.inputs[index].log, 8 << 20);
         for chunk in text.chunks(limits::CHUNK_BYTES) {
             let end = (chunk.len() < limits::CHUNK_BYTES).then_some(LogEnd::Whole);
@@ -261,7 +267,7 @@ async fn previewed_events_are_appended_once_and_only_by_their_sender() {
         let pieces = vec![MixedSection { section, form: SectionForm::Previewed(id) }];
         let request = DataRequest::MixedAppend { durability: Durability::Local, pieces };
         // A retry would find the preview consumed.
-        !matches!(call_once(sender, &request, &[]).await, DataResponse::Refused(_))
+        !matches!(call_once(sender, 1, &request, &[]).await, DataResponse::Refused(_))
     };
 
     assert!(!is_accepted(&ann, preview().await, 1_024).await, "half a batch");

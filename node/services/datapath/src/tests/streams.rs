@@ -331,20 +331,34 @@ async fn tenant_streams_unless_its_quota_is_low() {
     }
 }
 
-pub async fn call_once(transport: &Transport, request: &DataRequest, bytes: &[u8]) -> DataResponse {
+pub async fn call_once(
+    transport: &Transport,
+    node: u64,
+    request: &DataRequest,
+    bytes: &[u8],
+) -> DataResponse {
     let body = message::encode(request, bytes).unwrap();
-    lane::call_encoded(transport, "1", 1, body, HANG_TIMEOUT).await.unwrap()
+    lane::call_encoded(transport, &node.to_string(), node, body, HANG_TIMEOUT).await.unwrap()
 }
 
-/// Sends a request to node 1, and repeats it while that node is starting.
 pub async fn call(transport: &Transport, request: &DataRequest, bytes: &[u8]) -> DataResponse {
+    call_node(transport, 1, request, bytes).await
+}
+
+/// Sends a request, and repeats it while the node is starting.
+pub async fn call_node(
+    transport: &Transport,
+    node: u64,
+    request: &DataRequest,
+    bytes: &[u8],
+) -> DataResponse {
     for () in attempts() {
-        match call_once(transport, request, bytes).await {
+        match call_once(transport, node, request, bytes).await {
             DataResponse::Retry(_) => tokio::time::sleep(limits::RETRY_DELAY).await,
             response => return response,
         }
     }
-    panic!("node 1 did not start")
+    panic!("node {node} did not start")
 }
 
 #[tokio::test(flavor = "multi_thread")]
