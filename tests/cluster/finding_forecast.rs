@@ -47,6 +47,24 @@ fn node_forecasts_from_its_hourly_counts() {
 }
 
 #[test]
+fn forecast_includes_a_log_that_was_just_sent() {
+    let cluster = Cluster::start_in(Layout::one_region(1), |_| {});
+    assert!(!run(cluster.dir(), &["forecast", "--findings"]).status.success());
+
+    // The second log changes hours that already have counts.
+    let this_hour = host::clock::wall().hour();
+    for source in ["gate", "mail"] {
+        let hours = this_hour - 72..this_hour - 1;
+        let log: String = hours.map(|hour| failure(hour * 3_600 - START, "45.2.0.3")).collect();
+        fs::write(cluster.dir().join(source), log).unwrap();
+        cluster.run(&format!("send {source} --source {source}"));
+
+        let printed = cluster.run(&format!("forecast --findings --source {source} --output -"));
+        assert!(printed.contains(&format!("events of {source},")), "{printed}");
+    }
+}
+
+#[test]
 fn api_forecast_has_the_window_and_the_resources_of_a_weekly_peak() {
     const WEEK: i64 = 168;
     const PEAK_IN_HOURS: i64 = 10;

@@ -17,6 +17,7 @@ use forecast::{ForecastConfig, Forecasters, History, Outlook, Subject};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -28,14 +29,11 @@ pub const TICK_INTERVAL: Duration = Duration::from_secs(60);
 /// the counts of other nodes have propagated.
 pub const SETTLE_DELAY: Duration = Duration::from_secs(15 * 60);
 
-/// The minimum time between checks for counts that arrived after their hour was ingested.
-const MIN_RECHECK_INTERVAL: Duration = Duration::from_secs(2);
-/// A check that finds nothing is followed by a pause of this many times its duration, so that such
-/// checks use about 1% of a core.
-const RECHECK_BUDGET_DIVISOR: u32 = 100;
-
 /// Maximum outlooks per response. At about 60 KB each, they fit into one transport frame.
 pub const MAX_OUTLOOKS: usize = 48;
+
+/// A hash that changes with any count in a range of hours.
+pub type Fingerprint = [u8; 32];
 
 /// The port for hourly counts and the forecaster's persisted state.
 pub trait ForecastStore: Send + Sync {
@@ -44,6 +42,9 @@ pub trait ForecastStore: Send + Sync {
 
     /// Returns the history from hour `from` on.
     fn read(&self, from: i64) -> BoxFuture<'_, Result<History, Error>>;
+
+    /// Returns the fingerprint of these hours, which is much cheaper than reading them.
+    fn fingerprint(&self, hours: Range<i64>) -> BoxFuture<'_, Result<Fingerprint, Error>>;
 
     /// Replaces the persisted forecaster state.
     fn save_state(&self, saved: ForecastersSnapshot) -> BoxFuture<'_, Result<(), Error>>;
@@ -81,6 +82,7 @@ pub enum ForecasterMessage {
         reply: oneshot::Sender<Vec<Outlook>>,
     },
     /// Returns the outlooks of the cluster's events, attacks and findings, without their classes.
+    /// They are polled, so late counts are left to the next tick.
     Totals(oneshot::Sender<Vec<Outlook>>),
 }
 
@@ -137,8 +139,13 @@ pub struct ForecasterActor {
 pub struct ForecasterState {
     forecasters: Forecasters,
     status: ForecasterStatus,
-    /// The time from which the counts of past hours may be read again.
-    recheck_at: Duration,
+    /// Identifies the counts that the forecasters have seen.
+    ingested: Option<Fingerprint>,
+}
+
+/// Returns the hours from which a forecast at `end` is made.
+const fn fit_window(end: i64) -> Range<i64> {
+    end.saturating_sub(forecast::history::fit_window_hours())..end
 }
 
 impl ForecasterActor {
@@ -155,18 +162,15 @@ impl ForecasterActor {
     /// Ingests a completed hour, and history that was sent after its hour.
     async fn update(&self, state: &mut ForecasterState) -> Result<(), ActorProcessingErr> {
         let end = self.settled_end();
-        let started = self.clock.now();
         let is_new_hour = state.forecasters.end().is_none_or(|ingested| end > ingested);
-        if !is_new_hour && started < state.recheck_at {
+        // The fingerprint comes first, so that counts that arrive meanwhile cause another update.
+        let stored = self.store.fingerprint(fit_window(end)).await?;
+        if !is_new_hour && state.ingested == Some(stored) {
             return Ok(());
         }
 
         let effects = self.advance(&mut state.forecasters, end).await?;
-        let cost = self.clock.now().saturating_sub(started);
-        // After a check that changed the forecasts, the pause is short: more late counts often
-        // follow, and most of `cost` went into fitting models, not into checking.
-        let pause = if effects.is_empty() { cost * RECHECK_BUDGET_DIVISOR } else { cost };
-        state.recheck_at = self.clock.now() + pause.max(MIN_RECHECK_INTERVAL);
+        state.ingested = Some(stored);
 
         if is_new_hour || !effects.is_empty() {
             self.store.save_state(state.forecasters.snapshot()).await?;
@@ -184,8 +188,7 @@ impl ForecasterActor {
         forecasters: &mut Forecasters,
         end: i64,
     ) -> Result<Vec<(Subject, ForecasterEvent)>, ActorProcessingErr> {
-        let start = end.saturating_sub(forecast::history::fit_window_hours());
-        let history = self.store.read(start).await?;
+        let history = self.store.read(fit_window(end).start).await?;
 
         // The blocking work has to own the forecasters, and hands them back.
         let mut moved = std::mem::take(forecasters);
@@ -256,11 +259,7 @@ impl Actor for ForecasterActor {
 
         let saved = self.store.load_state().await?;
         let forecasters = Forecasters::new(self.settings.clone(), saved);
-        Ok(ForecasterState {
-            forecasters,
-            status: ForecasterStatus::default(),
-            recheck_at: Duration::ZERO,
-        })
+        Ok(ForecasterState { forecasters, status: ForecasterStatus::default(), ingested: None })
     }
 
     async fn handle(
@@ -274,7 +273,6 @@ impl Actor for ForecasterActor {
         match message {
             ForecasterMessage::Tick => self.tick(state).await?,
             ForecasterMessage::Totals(reply) => {
-                self.update(state).await?;
                 let totals = state.forecasters.outlooks(Subject::is_total, MAX_OUTLOOKS);
                 let _ = reply.send(totals);
             }

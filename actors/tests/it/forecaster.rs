@@ -5,12 +5,14 @@ use actors::mailbox::Inbox;
 use actors::observe::Observed;
 use actors::ports::{BoxFuture, Clock, Error, ThreadMode};
 use actors::response::forecaster::{
-    ForecastStore, ForecasterActor, ForecasterMessage, ForecasterStatus, OutlookQuery, SETTLE_DELAY,
+    Fingerprint, ForecastStore, ForecasterActor, ForecasterMessage, ForecasterStatus, OutlookQuery,
+    SETTLE_DELAY,
 };
 use domain::{CounterKind, EventClass, FindingClass, HourCounts, Timestamp};
 use forecast::forecasters::ForecastersSnapshot;
 use forecast::{ForecastConfig, History, Measure, Outlook, Subject};
 use ractor::{Actor, ActorRef};
+use std::ops::Range;
 use std::sync::atomic::{AtomicI64, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -47,6 +49,10 @@ impl ForecastStore for FixedStore {
 
     fn read(&self, _: i64) -> BoxFuture<'_, Result<History, Error>> {
         Box::pin(std::future::ready(Ok(self.history.clone())))
+    }
+
+    fn fingerprint(&self, _: Range<i64>) -> BoxFuture<'_, Result<Fingerprint, Error>> {
+        Box::pin(std::future::ready(Ok(Fingerprint::default())))
     }
 
     fn save_state(&self, saved: ForecastersSnapshot) -> BoxFuture<'_, Result<(), Error>> {
@@ -108,7 +114,7 @@ fn load(hour: i64) -> u64 {
 }
 
 /// Builds the history of one node in one region.
-fn fixed_store(hours: std::ops::Range<i64>, count_at: impl Fn(i64) -> u64) -> Arc<FixedStore> {
+fn fixed_store(hours: Range<i64>, count_at: impl Fn(i64) -> u64) -> Arc<FixedStore> {
     let mut history = History::default();
     for hour in hours {
         let mut counts = HourCounts { hour, node: 1, region: "eu".into(), ..HourCounts::default() };

@@ -250,7 +250,8 @@ fn no_data_message(query: &OutlookQuery, origin: &str) -> String {
 
     format!(
         "{origin} has no counts{filter} in the last 13 weeks. Each hour becomes available 15 \
-         minutes after it ends; use --until TIME to forecast from older counts"
+         minutes after it ends, and the counts of other nodes take a minute or two to arrive; use \
+         --until TIME to forecast from older counts"
     )
 }
 

@@ -8,7 +8,7 @@ use crate::{Result, StoreView, record};
 use domain::HourCounts;
 use redb::{ReadableTable, ReadableTableMetadata, TableDefinition};
 use redb::{Table, WriteTransaction};
-use std::ops::Bound;
+use std::ops::{Bound, Range};
 
 /// The hour and the node.
 type Key = (i64, u64);
@@ -86,6 +86,19 @@ impl StoreView {
         Ok(())
     }
 
+    /// Returns a hash that changes with any count in these hours. It is cheap, because it covers
+    /// only the rows' checksums.
+    pub fn hours_fingerprint(&self, hours: Range<i64>) -> Result<[u8; blake3::OUT_LEN]> {
+        let mut hasher = blake3::Hasher::new();
+        for entry in self.txn.open_table(TABLE)?.range((hours.start, 0)..(hours.end, 0))? {
+            let (_, stored) = entry?;
+            if let Some(checksum) = stored.value().last_chunk::<{ record::CRC_BYTES }>() {
+                hasher.update(checksum);
+            }
+        }
+        Ok(hasher.finalize().into())
+    }
+
     /// Returns up to `limit` `(hour, node, sum of counts)` tuples, starting at `from`. Nodes
     /// compare these sums to find the hours to fetch.
     pub fn hour_digests(&self, from: Bound<Key>, limit: usize) -> Result<Vec<(i64, u64, u64)>> {
@@ -132,6 +145,19 @@ mod tests {
         let mut counts = HourCounts { hour, node, region: "eu".into(), ..HourCounts::default() };
         counts.add("log", CounterKind::Events(EventClass::Flow), count);
         counts
+    }
+
+    #[test]
+    fn fingerprint_changes_only_with_the_counts_of_its_hours() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = Store::open(&dir.path().join("s.redb")).unwrap();
+        let fingerprint = || store.view().unwrap().hours_fingerprint(5..8).unwrap();
+
+        for (at, is_covered) in [(4, false), (5, true), (7, true), (7, true), (8, false)] {
+            let before = fingerprint();
+            store.commit(&Commit { hours: vec![hour(at, 0, 1)], ..Commit::default() }).unwrap();
+            assert_eq!(fingerprint() != before, is_covered, "hour {at}");
+        }
     }
 
     #[test]

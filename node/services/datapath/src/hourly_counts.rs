@@ -11,14 +11,14 @@ use super::lane::call;
 use super::limits::{HOURS_FANOUT, HOURS_TIMEOUT, MAX_HOUR_DIGESTS, MAX_HOUR_ROWS};
 use super::message::{DataRequest, DataResponse};
 use actors::ports::{BoxFuture, Error, ThreadMode};
-use actors::response::forecaster::ForecastStore;
+use actors::response::forecaster::{Fingerprint, ForecastStore};
 use cluster::topology::{ClusterView, Peer};
 use cluster::transport::Transport;
 use domain::codec;
 use forecast::History;
 use forecast::forecasters::ForecastersSnapshot;
 use std::collections::BTreeMap;
-use std::ops::Bound;
+use std::ops::{Bound, Range};
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
@@ -147,6 +147,13 @@ impl ForecastStore for HourlyCounts {
     fn read(&self, from: i64) -> BoxFuture<'_, Result<History, Error>> {
         Box::pin(async move {
             self.with_store(move |store| history(store, from)).await.map_err(Error::Storage)
+        })
+    }
+
+    fn fingerprint(&self, hours: Range<i64>) -> BoxFuture<'_, Result<Fingerprint, Error>> {
+        Box::pin(async move {
+            let hashed = self.with_store(move |store| store.view()?.hours_fingerprint(hours)).await;
+            hashed.map_err(Error::Storage)
         })
     }
 
