@@ -1,6 +1,6 @@
 //! Sends unsorted files, which the receiving node parses and sorts, and interrupts either side.
 
-use crate::os::{Child, Stdio};
+use crate::os::{Child, Stdio, thread};
 use crate::support::cluster::Cluster;
 use crate::support::command::{text, watchfire};
 use crate::support::nodes::Layout;
@@ -11,6 +11,7 @@ use flate2::write::GzEncoder;
 use serde_json::Value;
 use std::fs;
 use std::io::Write as _;
+use std::time::Duration;
 use tokio::time::Instant;
 
 const ANALYZED: &str = "watchfire_events_total";
@@ -56,14 +57,18 @@ fn spawn_sender(cluster: &Cluster, options: &str) -> Child {
     command.spawn().unwrap()
 }
 
+/// Polls without a pause, because a whole log takes only milliseconds of simulated time.
+fn wait_for_total(cluster: &Cluster, name: &str, count: u64) {
+    let since = Instant::now();
+    while total(cluster, name) < count {
+        assert!(since.elapsed() < WAIT_TIMEOUT, "{name} did not reach {count}");
+    }
+}
+
 /// Starts a sender, and returns when a part of the log is analyzed.
 fn send_part(cluster: &Cluster, options: &str) -> Child {
     let sender = spawn_sender(cluster, options);
-    let since = Instant::now();
-    // There is no pause, because the whole log takes only milliseconds of simulated time.
-    while total(cluster, ANALYZED) < EVENTS / 20 {
-        assert!(since.elapsed() < WAIT_TIMEOUT, "nothing was analyzed");
-    }
+    wait_for_total(cluster, ANALYZED, EVENTS / 20);
     sender
 }
 
@@ -136,6 +141,35 @@ fn node_with_a_small_memory_budget_leaves_a_large_file_to_the_sender() {
     assert_records(cluster.dir(), EVENTS);
     assert_eq!(total(&cluster, ANALYZED), EVENTS);
     assert_eq!(total(&cluster, RECEIVED), EVENTS);
+}
+
+/// Sends a log through another region, and restarts the site's owner while it archives the records.
+fn restart_remote_archive(cluster: &Cluster, log: &str) {
+    fs::write(cluster.dir().join("app.log"), log).unwrap();
+    let sender = spawn_sender(cluster, "--site eu --to us-1");
+    wait_for_total(cluster, RECEIVED, EVENTS / 2);
+    assert!(total(cluster, RECEIVED) < EVENTS, "the kill would come too late");
+
+    cluster.nodes.kill("eu-1");
+    thread::sleep(Duration::from_millis(500));
+    cluster.nodes.start("eu-1");
+    finish(sender);
+}
+
+#[test]
+fn sort_on_a_node_loses_no_record_to_an_outage_of_the_archive() {
+    let cluster = Cluster::start();
+    restart_remote_archive(&cluster, &newest_first(VERY_LONG));
+    assert_records(cluster.dir(), EVENTS);
+}
+
+#[test]
+fn sort_on_the_sender_loses_no_record_to_an_outage_of_the_archive() {
+    let cluster = Cluster::start_with(|nodes| {
+        nodes.edit_config("us-1", |config| format!("memory_mb = 512\n{config}"));
+    });
+    restart_remote_archive(&cluster, &unordered(VERY_LONG));
+    assert_records(cluster.dir(), EVENTS);
 }
 
 #[test]

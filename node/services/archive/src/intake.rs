@@ -72,6 +72,12 @@ impl Archive {
         analyzed
     }
 
+    /// Stores the records of `site`. Returns `false` if their node is unreachable, in which case
+    /// the caller must have them sent again.
+    pub async fn try_store(&self, site: &str, received: &[Received<'_>]) -> bool {
+        !self.is_enabled() || self.store(site, self.encode(site, received)).await.is_ok()
+    }
+
     /// Stores records for later analysis if the node is overloaded and the source `sender` has a
     /// low priority. Returns whether it did.
     pub async fn defer(&self, site: &str, sender: &str, received: Received<'_>) -> bool {

@@ -258,7 +258,7 @@ impl Ingest {
         let decoded = Decoded::decode(&source, options, at.as_deref(), bytes, last).await;
         let analysis = self.analyze(site.clone(), &source, durability, &decoded.batches);
         let received = [decoded.received(&source)];
-        let analyzed_by = match self.archive_during(site.as_ref(), &received, analysis).await {
+        let analyzed_by = match self.archive_append(site.as_ref(), &received, analysis).await {
             Ok(analyzed_by) => analyzed_by,
             Err(reason) => {
                 return DataResponse::Appended(Box::new(unacknowledged(at.map(|at| *at), reason)));
@@ -285,6 +285,40 @@ impl Ingest {
     /// Returns the name of a request's site, which is empty while events are routed by entity.
     pub fn site_name(&self, choice: Option<&SiteChoice>) -> Text {
         self.choose_site(choice.cloned()).map(|choice| choice.site).unwrap_or_default()
+    }
+
+    /// Archives records whose analysis is separate. Returns the reason if they must be sent again.
+    async fn archive_only(
+        &self,
+        site: Option<&SiteChoice>,
+        received: &[Received<'_>],
+    ) -> Result<(), String> {
+        let site = self.site_name(site);
+        if let Some(archive) = &self.archive
+            && !archive.try_store(&site, received).await
+        {
+            return Err(format!("the node that archives site {site} is unreachable"));
+        }
+        Ok(())
+    }
+
+    /// Runs the `analysis` of an append, and archives its records.
+    async fn archive_append<T>(
+        &self,
+        site: Option<&SiteChoice>,
+        received: &[Received<'_>],
+        analysis: impl Future<Output = Result<T, String>>,
+    ) -> Result<T, String> {
+        // Boxed for the same reason as in `archive_during`.
+        let analysis = Box::pin(analysis);
+        if site.is_none_or(|site| site.sorted_until.is_empty()) {
+            return self.archive_during(site, received, analysis).await;
+        }
+
+        // Events that were analyzed as a sorted stream do not go to their owner again, so the
+        // analysis would not notice its failure.
+        self.archive_only(site, received).await?;
+        analysis.await
     }
 
     /// Runs `analysis` while the records are archived.

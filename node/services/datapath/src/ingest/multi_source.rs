@@ -53,7 +53,7 @@ impl Ingest {
         let logs = sections.iter().filter(|(source, _)| !is_sorted_stream(source));
         let received: Vec<_> = logs.map(|(source, decoded)| decoded.received(source)).collect();
         let analysis = analysis.instrument(span);
-        let analyzed = match self.archive_during(site.as_ref(), &received, analysis).await {
+        let analyzed = match self.archive_append(site.as_ref(), &received, analysis).await {
             Ok(analyzed) => analyzed,
             Err(reason) => return DataResponse::Retry(reason),
         };

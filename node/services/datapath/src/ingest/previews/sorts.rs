@@ -22,8 +22,6 @@ use domain::{Event, EventBatch, Text};
 use parsers::{Checkpoint, DecoderOptions, Parsers};
 use pipeline::inputs::{BatchSorter, SortStep};
 use std::collections::VecDeque;
-use std::convert::Infallible;
-use std::future::ready;
 use std::ops::Range;
 use std::sync::Arc;
 use tokio::sync::OwnedSemaphorePermit;
@@ -137,13 +135,13 @@ impl Sort {
     }
 
     /// Passes the next part to `store`, unless it was stored before, and queues it for the sorter.
-    async fn store_part(&mut self, store: Store<'_>) -> Option<PartReceipt> {
+    async fn store_part(&mut self, store: Store<'_>) -> Result<Option<PartReceipt>, String> {
         let part = self.next_part();
-        let clock = part.last()?.clock;
+        let Some(clock) = part.last().map(|held| held.clock) else { return Ok(None) };
         let ends: Vec<_> = part.iter().map(|held| (held.end.clone(), held.weight)).collect();
-        let decoded = HeldBatch::join(part, &self.options)?;
+        let Some(decoded) = HeldBatch::join(part, &self.options) else { return Ok(None) };
         if decoded.decoder.checkpoint().offset > self.stored_until {
-            store.add(&decoded).await;
+            store.add(&decoded).await?;
         }
 
         let outcome = decoded.outcome(AnalyzedBy::new());
@@ -152,7 +150,7 @@ impl Sort {
         {
             self.queued.push_back(QueuedBatch { size: memory_size(&batch, weight), batch, end });
         }
-        Some(PartReceipt { outcome, clock, kinds })
+        Ok(Some(PartReceipt { outcome, clock, kinds }))
     }
 
     /// Runs the sorter until it needs input, or has yielded enough for an append.
@@ -225,12 +223,11 @@ struct Store<'a> {
 }
 
 impl Store<'_> {
-    async fn add(&self, decoded: &Decoded) {
+    async fn add(&self, decoded: &Decoded) -> Result<(), String> {
         let LogKey { sender, source } = self.key;
-        let received = [decoded.received(source)];
-        let no_analysis = ready(Ok::<_, Infallible>(()));
-        let Ok(()) = self.ingest.archive_during(self.site, &received, no_analysis).await;
+        self.ingest.archive_only(self.site, &[decoded.received(source)]).await?;
         self.ingest.count(sender, source, self.site, decoded);
+        Ok(())
     }
 }
 
@@ -291,7 +288,11 @@ impl Ingest {
             return DataResponse::Refused("this file must be sorted by its sender".into());
         };
 
-        let stored = sort.store_part(Store { ingest: self, key: &key, site: site.as_ref() }).await;
+        let store = Store { ingest: self, key: &key, site: site.as_ref() };
+        let stored = match sort.store_part(store).await {
+            Ok(stored) => stored,
+            Err(reason) => return DataResponse::Refused(reason),
+        };
         let batches = sort.run_sorter();
         let report = SortReport { stored, batches, need: sort.need.clone() };
 
