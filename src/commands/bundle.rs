@@ -8,9 +8,10 @@ mod signing;
 
 use crate::exit;
 use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json};
-use admin::{BundleStep, CommitOutcome, Error, Promotion, Rollouts};
+use admin::{BundleStep, ClusterClient, CommitOutcome, Error, Promotion, Rollouts};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
+use coordination::control_log::Rejection;
 use formatting::{plural, visible};
 use model_service::rollout::message::{LocalBundleState, RolloutStage};
 use model_service::rollout::{describe_evidence, limits::MAX_BUNDLE_BYTES, message::RolloutStatus};
@@ -18,6 +19,12 @@ use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::time::Duration;
+use tokio::time::sleep;
+
+/// `canary` waits half a minute for a node of its region to fetch and load the bundle.
+const READINESS_RETRIES: u32 = 30;
+const READINESS_RETRY_DELAY: Duration = Duration::from_secs(1);
 
 const AFTER_HELP: &str = "\
 `watchfire train` creates a bundle. Each rollout stage is committed to the control log:
@@ -180,7 +187,7 @@ async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
     }
 
     let stage = rollouts.latest.bundles.get(&version).map(|bundle| &bundle.stage);
-    match cluster.step_bundle(version, step, &args.why, &rollouts.latest).await {
+    match commit_when_ready(&cluster, args, &step, &rollouts.latest).await {
         Err(Error::Refused(refusal)) => bail!("refused: {refusal}{}", stage.map_or("", hint)),
         Ok(CommitOutcome::Unchanged) => emit(output, &json!({ "unchanged": plan }), || {
             let stage = stage.map_or("", RolloutStage::name);
@@ -189,6 +196,27 @@ async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
         Ok(CommitOutcome::Applied) => emit_field(output, "done", &plan),
         Err(error) => Err(error.into()),
     }
+}
+
+/// Commits a step, and retries while no node of the canary's region has loaded the bundle.
+async fn commit_when_ready(
+    cluster: &ClusterClient,
+    args: &StepArgs,
+    step: &BundleStep,
+    observed: &RolloutStatus,
+) -> Result<CommitOutcome, Error> {
+    let commit = || cluster.step_bundle(args.version, step.clone(), &args.why, observed);
+    for attempt in 0..READINESS_RETRIES {
+        let result = commit().await;
+        let Err(Error::Refused(Rejection::NotReady { version, region })) = &result else {
+            return result;
+        };
+        if attempt == 0 {
+            eprintln!("waiting for a node in {region} to load bundle {version}");
+        }
+        sleep(READINESS_RETRY_DELAY).await;
+    }
+    commit().await
 }
 
 /// Returns the advice to append when a step is refused for a bundle in `stage`.

@@ -64,8 +64,7 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     let early = try_run(dir, &["bundle", "canary", "1", "--region", "eu"]).unwrap_err();
     assert!(early.contains("watchfire bundle shadow"), "{early}");
     try_run(dir, &["bundle", "shadow", "1"]).unwrap();
-    let canary = ["bundle", "canary", "1", "--region", "eu"];
-    until("a node is ready", || try_run(dir, &canary).ok());
+    try_run(dir, &["bundle", "canary", "1", "--region", "eu"]).unwrap();
     let plan = try_run(dir, &["bundle", "activate", "1", "--plan"]).unwrap();
     assert!(plan.contains("all nodes switch from") && plan.contains("to bundle 1;"), "{plan}");
     try_run(dir, &["bundle", "activate", "1"]).unwrap();
@@ -76,8 +75,7 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
     let stdout = try_run(dir, &["bundle", "register", "poison.model"]).unwrap();
     assert!(stdout.contains("bundle 2 is registered"), "{stdout}");
     try_run(dir, &["bundle", "shadow", "2"]).unwrap();
-    let canary = ["bundle", "canary", "2", "--region", "us"];
-    until("a node is ready", || try_run(dir, &canary).ok());
+    try_run(dir, &["bundle", "canary", "2", "--region", "us"]).unwrap();
     settle(dir);
     let nodes = &list(dir)["nodes"];
     assert_eq!([&nodes["us-1"]["uses"], &nodes["eu-1"]["uses"]], [2, 1]);

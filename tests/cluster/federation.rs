@@ -5,7 +5,6 @@ use crate::support::command::{run_ok, watchfire};
 use crate::support::conn::Conn;
 use crate::support::nodes::NODE_NAMES;
 use crate::support::three_nodes::ThreeNodes;
-use crate::support::wait::until;
 use cluster::rpc;
 use cluster::tcp::TcpConnector;
 use cluster::transport::{Credentials, Transport};
@@ -36,10 +35,7 @@ fn activate_dns_models(world: &ThreeNodes) {
     }
     world.operate("bundle register dns.model");
     world.operate("bundle shadow 1");
-    let canary = "bundle canary 1 --region eu --cluster operator.toml".split(' ');
-    until("a node is ready", || {
-        watchfire(world.dir()).args(canary.clone()).output().unwrap().status.success().then_some(())
-    });
+    world.operate("bundle canary 1 --region eu");
     world.operate("bundle activate 1");
 }
 

@@ -24,12 +24,7 @@ fn activate_models(cluster: &Cluster) {
     cluster.run("train good.log --output good.model");
     cluster.run("bundle register good.model");
     cluster.run("bundle shadow 1");
-    until("a node is ready", || {
-        run(cluster.dir(), &["bundle", "canary", "1", "--region", "eu"])
-            .status
-            .success()
-            .then_some(())
-    });
+    cluster.run("bundle canary 1 --region eu");
     cluster.run("bundle activate 1");
     cluster.settle();
 }

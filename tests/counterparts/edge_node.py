@@ -99,7 +99,7 @@ def run(cluster):
     cluster.run("train", "sample", "--output", "branch.model")
     acme.run("bundle", "register", "branch.model")
     for step in [["shadow", 1], ["canary", 1, "--region", "eu"], ["activate", 1]]:
-        until(step[0], lambda step=step: acme.try_run("bundle", *step).returncode == 0)
+        acme.run("bundle", *step)
 
     def status():
         return acme.call("GET", "/api/v1/edges")[0]

@@ -3,7 +3,7 @@
 use crate::support::command::{run_line, try_run};
 use crate::support::conn::Conn;
 use crate::support::scenarios::bundle::versions_in_use;
-use crate::support::wait::{settle, until};
+use crate::support::wait::settle;
 use serde_json::Value;
 use std::path::Path;
 
@@ -18,7 +18,7 @@ pub fn activate_manually(dir: &Path) {
     run_line(dir, "train good.log --output good.model");
     run_line(dir, "bundle register good.model");
     run_line(dir, "bundle shadow 1");
-    until("a node is ready", || try_run(dir, &["bundle", "canary", "1", "--region", "eu"]).ok());
+    run_line(dir, "bundle canary 1 --region eu");
     run_line(dir, "bundle activate 1");
     settle(dir);
     assert_eq!(versions_in_use(dir), [Some(1); 3]);
