@@ -1,6 +1,7 @@
 //! Tests of region failover, drain and failback with real processes.
 
 use crate::os::tempdir;
+use crate::support::cluster::Cluster;
 use crate::support::command::{output, run};
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
@@ -92,4 +93,21 @@ fn region_commands_match_their_plans() {
     assert!(String::from_utf8_lossy(&again.stderr).contains("already"));
     let unknown_region = run(dir, &["region", "drain", "xx"]);
     assert!(String::from_utf8_lossy(&unknown_region.stderr).contains("region xx not found"));
+}
+
+#[test]
+fn drain_succeeds_if_the_leader_departs_from_the_plan() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    wait_until_home(dir);
+
+    // The planned owner fails just before the drain, so the leader has not noticed it yet.
+    let leader = leader(dir).unwrap();
+    let region = leader.strip_suffix("-1").unwrap();
+    let plan = cluster.run(&format!("region drain {region} --plan"));
+    let is_planned = |node: &&String| plan.contains(&format!("-> {node} "));
+    cluster.nodes.kill(cluster.nodes.names().iter().find(is_planned).unwrap());
+
+    cluster.run(&format!("region drain {region}"));
+    assert!(workloads(dir).unwrap().values().all(|workload| workload["owner"] != *leader));
 }

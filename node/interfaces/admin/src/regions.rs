@@ -122,6 +122,36 @@ impl MoveOutcome {
     }
 }
 
+/// The owners with which a move is complete. After an order, the leader plans afresh and may choose
+/// other nodes than in its preview.
+#[derive(Clone, Copy)]
+pub(super) enum MoveGoal {
+    Node(u64),
+    /// Any node in the region of this one.
+    RegionOf(u64),
+    /// Any node but the previous owner.
+    Away {
+        from: Option<u64>,
+        planned: u64,
+    },
+}
+
+impl MoveGoal {
+    const fn planned(self) -> u64 {
+        match self {
+            Self::Node(planned) | Self::RegionOf(planned) | Self::Away { planned, .. } => planned,
+        }
+    }
+
+    fn accepts(self, snapshot: &PlacementSnapshot, owner: u64) -> bool {
+        match self {
+            Self::Node(planned) => owner == planned,
+            Self::RegionOf(planned) => snapshot.region_of(owner) == snapshot.region_of(planned),
+            Self::Away { from, planned } => owner == planned || Some(owner) != from,
+        }
+    }
+}
+
 impl ClusterClient {
     pub async fn regions(&self) -> Result<RegionsStatus, Error> {
         Ok(status(&PlacementSnapshot::fetch(self).await?))
@@ -157,8 +187,15 @@ impl ClusterClient {
     ) -> Result<MoveOutcome, Error> {
         let moves = self.would_move(region, order).await?;
         self.propose(directives::command(region, order)).await?;
-        let to = moves.steps.iter().map(|step| (step.workload, step.to)).collect();
-        Ok(MoveOutcome { unplaced: describe_unplaced(&moves), ..self.wait_for_moves(&to).await? })
+
+        let goal = |from, planned| match order {
+            Some(_) => MoveGoal::Away { from, planned },
+            None => MoveGoal::RegionOf(planned),
+        };
+        let goals = moves.steps.iter().map(|step| (step.workload, goal(step.from, step.to)));
+        let goals = goals.collect();
+        let outcome = self.wait_for_moves(&goals).await?;
+        Ok(MoveOutcome { unplaced: describe_unplaced(&moves), ..outcome })
     }
 
     /// Asks the leader which workloads would move under this order.
@@ -184,10 +221,10 @@ impl ClusterClient {
         }
     }
 
-    /// Waits until each workload is active on its target node. `to` maps workloads to node IDs.
+    /// Waits until each workload is active at its goal.
     pub(super) async fn wait_for_moves(
         &self,
-        to: &BTreeMap<u32, u64>,
+        to: &BTreeMap<u32, MoveGoal>,
     ) -> Result<MoveOutcome, Error> {
         let unseen = |workload: &u32| format!("workload {workload}: status unknown");
         let mut outcome =
@@ -233,20 +270,20 @@ pub(super) fn status(snapshot: &PlacementSnapshot) -> RegionsStatus {
     }
 }
 
-/// Compares each workload's owner with its target node.
-fn move_outcome(snapshot: &PlacementSnapshot, to: &BTreeMap<u32, u64>) -> MoveOutcome {
+/// Compares each workload's owner with its goal.
+fn move_outcome(snapshot: &PlacementSnapshot, to: &BTreeMap<u32, MoveGoal>) -> MoveOutcome {
     let mut outcome = MoveOutcome { unreachable: snapshot.unreachable(), ..MoveOutcome::default() };
-    for (number, expected) in to {
+    for (number, goal) in to {
         let Some(workload) = snapshot.authoritative.workloads.get(number) else { continue };
         let owner = workload.owner.map_or("no owner", |owner| snapshot.name(owner));
         let served = snapshot.is_served(*number, workload);
         let word = if served { "is active" } else { "is not processing it yet" };
         let text = format!("workload {number}: {owner} {word}, epoch {}", workload.epoch);
 
-        if workload.owner == Some(*expected) && served {
+        if served && workload.owner.is_some_and(|owner| goal.accepts(snapshot, owner)) {
             outcome.done.push(text);
         } else {
-            let expected = snapshot.name(*expected);
+            let expected = snapshot.name(goal.planned());
             outcome.missing.push(format!("{text}; expected owner: {expected}"));
         }
     }

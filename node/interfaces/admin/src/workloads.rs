@@ -4,6 +4,7 @@
 //! instruction to take a region out of service, such as a drain.
 
 use super::placement::PlacementSnapshot;
+use super::regions::MoveGoal;
 use super::{ClusterClient, Error, MoveOutcome, MovePlan};
 use coordination::control_log::{Command, Rejection};
 
@@ -52,7 +53,7 @@ impl ClusterClient {
             snapshot = PlacementSnapshot::fetch(self).await?;
         }
 
-        self.wait_for_moves(&[(workload, to)].into()).await
+        self.wait_for_moves(&[(workload, MoveGoal::Node(to))].into()).await
     }
 }
 
