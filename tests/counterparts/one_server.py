@@ -11,6 +11,7 @@ from machines import Machine, Network, private_network
 from manual import example
 
 ATTACKER = "203.0.113.7"
+COPY = "/var/lib/watchfire-journal/journal.json"
 CONSOLE = "https://192.0.2.10:8300"
 CURL = "curl --silent --show-error --fail --cacert console.pem"
 HAS_INCIDENT = f"watchfire incidents list | grep -F {ATTACKER}"
@@ -108,16 +109,18 @@ def block_and_undo(server: Machine, sender: Machine) -> None:
     sender.wait_for(connect)
 
 
-def catch_up(server: Machine) -> None:
+def fall_behind(server: Machine, text: str) -> None:
     """Logs more than the two files of the journal's copy hold, while the node reads nothing."""
-    copy = "/var/lib/watchfire-journal/journal.json"
     server.run("systemctl kill --signal STOP watchfire@server")
-    server.run("""seq --format "overdue %g $(printf %04000d 0)" 2500 | systemd-cat""")
-    server.wait_for(f"test -e {copy}.1 && test $(stat --format %s {copy}) -ge {4 << 20}")
+    server.run(f"""seq --format "{text} %g $(printf %04000d 0)" 2500 | systemd-cat""")
+    server.wait_for(f"test -e {COPY}.1 && test $(stat --format %s {COPY}) -ge {4 << 20}")
 
+
+def catch_up(server: Machine) -> None:
+    fall_behind(server, "overdue")
     server.run("systemctl kill --signal CONT watchfire@server")
     wait_for_events(server, "overdue", 2500)
-    server.wait_for(f"test ! -e {copy}.1")
+    server.wait_for(f"test ! -e {COPY}.1")
 
 
 def restart(server: Machine) -> None:
@@ -133,6 +136,28 @@ def restart(server: Machine) -> None:
 
     server.run("journalctl --unit watchfire@server | grep 'is a member'")
     assert "is a member" not in server.run("cat /var/lib/watchfire-journal/*")
+
+
+def miss_entries(server: Machine) -> None:
+    """Has journald delete unread entries, while the node is stopped and while it is behind."""
+    purge = "journalctl --sync; journalctl --rotate; journalctl --vacuum-size 1"
+    has_warned = "journalctl --unit watchfire-journal --priority warning | grep 'may be missing'"
+    assert server.try_run(has_warned).returncode != 0
+
+    server.run(f"systemctl stop watchfire@server; logger never read; {purge}")
+    server.run("systemctl start watchfire@server")
+    server.wait_for(has_warned)
+
+    server.run("logger read again")
+    wait_for_events(server, "read again", 1)
+    fall_behind(server, "purged")
+    server.run(purge)
+    assert server.try_run(has_warned).returncode != 0
+    server.run("systemctl kill --signal CONT watchfire@server")
+    server.wait_for(has_warned)
+
+    server.run("logger written after the purge")
+    wait_for_events(server, "written after the purge", 1)
 
 
 def join(server: Machine, machine: Machine, script: str) -> None:
@@ -200,5 +225,6 @@ def run(cluster: Cluster) -> None:
         block_and_undo(server, sender)
         catch_up(server)
         restart(server)
+        miss_entries(server)
         grow(network, server, package)
         uninstall(server)

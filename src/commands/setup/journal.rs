@@ -5,10 +5,10 @@
 //! continues after the last one.
 //!
 //! The copy is a [spool](shipper::adapters::spool): while the node is behind, copying waits, and
-//! new entries stay in the journal.
+//! new entries stay in the journal. A warning is logged if journald deletes them meanwhile.
 
 use super::service::{JOURNAL_UNIT, NODE_UNIT};
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use host::files::write_private;
 use serde_json::Value;
 use shipper::adapters::spool::rotated;
@@ -30,6 +30,9 @@ const WAIT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The length at which an entry is cut. The node rejects and counts a record of this size.
 const MAX_ENTRY_BYTES: u64 = 1 << 20;
+
+/// Gives a line on standard error the priority `warning`; see sd-daemon(3).
+const WARNING_PREFIX: &str = "<4>";
 
 const CURSOR: &str = "__CURSOR";
 
@@ -56,7 +59,9 @@ const FIELDS: [&str; 12] = [
 pub fn copy() -> Result<()> {
     let path = Path::new(COPY);
     let start = match recover_cursor(path).context(COPY)? {
-        Some(cursor) => format!("--after-cursor={cursor}"),
+        Some(cursor) if check_retained(&cursor)? => format!("--after-cursor={cursor}"),
+        // In systemd 252, `--after-cursor` would skip the first entry that is left.
+        Some(cursor) => format!("--cursor={cursor}"),
         None => "--since=-24h".to_owned(),
     };
 
@@ -66,8 +71,30 @@ pub fn copy() -> Result<()> {
         .spawn()
         .context("cannot run journalctl")?;
     let entries = journalctl.stdout.take().context("journalctl has no output")?;
-    append(BufReader::new(entries), path, ROTATE_BYTES).context(COPY)?;
+    let after_rotation = |cursor: &str| check_retained(cursor).map(drop);
+    append(BufReader::new(entries), path, ROTATE_BYTES, after_rotation).context(COPY)?;
     bail!("journalctl has ended ({})", journalctl.wait()?)
+}
+
+/// Returns whether the journal still has the last copied entry, and warns if it does not. journald
+/// deletes the oldest entries first, so the following ones may be gone too.
+fn check_retained(cursor: &str) -> Result<bool> {
+    let output = Command::new("journalctl")
+        .args(["--lines=1", "--output=json", &format!("--cursor={cursor}")])
+        .stderr(Stdio::inherit())
+        .output()
+        .context("cannot run journalctl")?;
+    ensure!(output.status.success(), "journalctl has failed ({})", output.status);
+
+    let is_retained = last_cursor(&output.stdout).is_some_and(|found| found == cursor);
+    if !is_retained {
+        eprintln!(
+            "{WARNING_PREFIX}events may be missing: the journal no longer has the last entry that \
+             Watchfire read; unless it was purged, raise SystemMaxUse and set Storage=persistent \
+             in journald.conf"
+        );
+    }
+    Ok(is_retained)
 }
 
 /// Removes any line that a crash left unfinished, and returns the cursor of the last entry.
@@ -93,8 +120,14 @@ fn last_cursor(lines: &[u8]) -> Option<String> {
     entry[CURSOR].as_str().map(String::from)
 }
 
-/// Appends the entries of other programs to `path`, until the input ends.
-fn append(mut entries: impl BufRead, path: &Path, rotate_bytes: u64) -> io::Result<()> {
+/// Appends the entries of other programs to `path`, until the input ends. A rotation may wait for a
+/// long time, and then passes the last cursor to `after_rotation`.
+fn append(
+    mut entries: impl BufRead,
+    path: &Path,
+    rotate_bytes: u64,
+    after_rotation: impl Fn(&str) -> Result<()>,
+) -> Result<()> {
     let mut file = open(path)?;
     while let Some(line) = read_line(&mut entries)? {
         let line = match parse(&line) {
@@ -106,7 +139,9 @@ fn append(mut entries: impl BufRead, path: &Path, rotate_bytes: u64) -> io::Resu
 
         if file.metadata()?.len() >= rotate_bytes {
             file.sync_all()?;
-            rotate(path)?;
+            if let Some(cursor) = rotate(path)? {
+                after_rotation(&cursor)?;
+            }
             file = open(path)?;
         }
         file.write_all(&line)?;
@@ -146,16 +181,19 @@ fn cursor_file(path: &Path) -> PathBuf {
     path.with_extension("cursor")
 }
 
-/// Renames the full copy, as soon as the node has stored and deleted the previous one.
-fn rotate(path: &Path) -> io::Result<()> {
+/// Renames the full copy, as soon as the node has stored and deleted the previous one. Returns its
+/// last cursor.
+fn rotate(path: &Path) -> io::Result<Option<String>> {
     while rotated(path).try_exists()? {
         std::thread::sleep(WAIT_INTERVAL);
     }
 
-    if let Some(cursor) = last_cursor(&fs::read(path)?) {
+    let cursor = last_cursor(&fs::read(path)?);
+    if let Some(cursor) = &cursor {
         write_private(&cursor_file(path), cursor.as_bytes()).map_err(io::Error::other)?;
     }
-    fs::rename(path, rotated(path))
+    fs::rename(path, rotated(path))?;
+    Ok(cursor)
 }
 
 #[cfg(test)]
@@ -168,7 +206,7 @@ mod tests {
 
     fn copy_of(entries: &str) -> String {
         let file = tempfile::NamedTempFile::new().unwrap();
-        append(entries.as_bytes(), file.path(), ROTATE_BYTES).unwrap();
+        append(entries.as_bytes(), file.path(), ROTATE_BYTES, |_| Ok(())).unwrap();
         fs::read_to_string(file.path()).unwrap()
     }
 
@@ -194,7 +232,7 @@ mod tests {
 
         let mut stored = String::new();
         std::thread::scope(|scope| {
-            let copier = scope.spawn(|| append(entries.as_bytes(), &path, 1).unwrap());
+            let copier = scope.spawn(|| append(entries.as_bytes(), &path, 1, |_| Ok(())).unwrap());
             while !copier.is_finished() || rotated(&path).exists() {
                 std::thread::sleep(WAIT_INTERVAL);
                 if let Ok(text) = fs::read_to_string(rotated(&path)) {
@@ -213,7 +251,7 @@ mod tests {
         assert_eq!(recover_cursor(&path).unwrap(), None);
 
         let entries: String = (8..=9).map(|cursor| entry(cursor, "ssh.service")).collect();
-        append(entries.as_bytes(), &path, 1).unwrap();
+        append(entries.as_bytes(), &path, 1, |_| Ok(())).unwrap();
         fs::remove_file(rotated(&path)).unwrap();
         assert_eq!(recover_cursor(&path).unwrap().as_deref(), Some("9"));
 
