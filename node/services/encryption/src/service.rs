@@ -95,8 +95,10 @@ impl VaultService {
     }
 
     pub fn status(&self) -> VaultStatus {
-        let state = lock(&self.local.state).clone();
+        // A change stores the state before the policy. Reading them in the opposite order keeps a
+        // new policy from appearing with the `is_complete` of the old one.
         let policy = self.local.vault.policy();
+        let state = lock(&self.local.state).clone();
         let pending_files = self.local.pending.load(Ordering::Relaxed);
         VaultStatus {
             scope: policy.scope,
