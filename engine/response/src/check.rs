@@ -9,6 +9,8 @@ mod flow;
 mod positions;
 mod schema;
 
+pub use contents::shell_text_steps;
+
 use crate::document::{Command, Id, Playbook, StepKind};
 use positions::Positions;
 use serde_json::Value;

@@ -14,6 +14,7 @@ mod dispatch;
 mod interpreter;
 mod question;
 mod rollback;
+mod shell_text;
 mod start;
 mod view;
 
@@ -137,6 +138,12 @@ pub struct Run {
     actions: Vec<IssuedAction>,
     /// Steps that require approval in addition to those that declare it.
     approve: BTreeSet<Id>,
+    /// Steps whose shell commands take any text without approval.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    safe_for_text: BTreeSet<Id>,
+    /// The text that users have approved for shell commands, by its hash.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    approved_text: BTreeSet<ActionKey>,
     state: RunState,
     /// The most recently requested wake-up time.
     wake: Option<Timestamp>,

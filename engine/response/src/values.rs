@@ -4,11 +4,12 @@
 //! rejected if no escaping is safe.
 
 mod escape;
+mod plain;
 mod shell;
 mod substitution;
 
 pub(crate) use escape::percent_encode;
-pub use substitution::{command, target, texts};
+pub use substitution::{command, shell_text_variables, target, texts};
 
 use crate::document::{Variable, Variables};
 use std::net::{Ipv4Addr, Ipv6Addr};

@@ -33,7 +33,7 @@ impl FeatureLevel {
     /// The last release that does not advertise its level.
     pub const LEGACY: Self = Self(2);
     /// This build. Raise it with the first new feature after a release.
-    pub const CURRENT: Self = Self(4);
+    pub const CURRENT: Self = Self(5);
 }
 
 impl fmt::Display for FeatureLevel {
@@ -86,6 +86,7 @@ pub enum Feature {
     AccountContainment,
     TokenExchange,
     FieldColumns,
+    ResponseSettings,
 }
 
 impl Feature {
@@ -129,6 +130,7 @@ impl Feature {
             | Self::TokenExchange
             | Self::FieldColumns
             | Self::SiteLayouts => 4,
+            Self::ResponseSettings => 5,
         })
     }
 
@@ -180,6 +182,7 @@ impl fmt::Display for Feature {
             Self::LastingRuns => "keeping playbook runs that are in effect",
             Self::AccountContainment => "integrations that contain accounts",
             Self::Revocation => "permanent revocation of certificates",
+            Self::ResponseSettings => "declared programs and further response settings",
             Self::ManyUsers => "more than 256 users",
         })
     }

@@ -201,11 +201,9 @@ impl StepChecker<'_, '_> {
     fn check_loop(&mut self, names: &[String], first: &Id) {
         let playbook = self.playbook;
         let body = reachable(playbook, vec![first]);
-        let changes_condition = |id: &&Id| match playbook.workflow.get(*id).map(|step| &step.kind) {
-            Some(StepKind::Action { out_args, .. } | StepKind::PlaybookAction { out_args, .. }) => {
-                out_args.iter().any(|name| names.contains(name))
-            }
-            _ => false,
+        let changes_condition = |id: &&Id| {
+            let assigned = playbook.workflow.get(*id).map(assigned_variables).unwrap_or_default();
+            assigned.iter().any(|name| names.contains(name))
         };
         if !body.iter().any(changes_condition) {
             let text = "the loop would not end because no step changes its condition: add a \
@@ -257,7 +255,8 @@ impl StepChecker<'_, '_> {
         }
     }
 
-    /// Warns about a command that refuses some values, which would otherwise show only in a run.
+    /// Warns about a command that refuses some values or holds them back, which would otherwise
+    /// show only in a run.
     fn check_shell_values(&mut self, index: &str, command: &Command) {
         let texts = values::texts(command).unwrap_or_default();
         if texts.iter().any(|text| text.len() > MAX_SAMPLED_BYTES) {
@@ -269,12 +268,21 @@ impl StepChecker<'_, '_> {
             .flat_map(|text| values::names(text))
             .filter_map(|name| Some((name.into(), with_sample_value(self.lookup(name)?))))
             .collect();
+        let scope = VariableScope(vec![&samples]);
 
-        let result = values::command(command, &VariableScope(vec![&samples]));
-        if let Err(values::Error::Unsafe { variable, reason }) = result {
-            let text = format!("the step can fail on the value of {variable}: {reason}");
-            self.add(ProblemLevel::Warning, &["commands", index], text);
-        }
+        let text = match values::command(command, &scope) {
+            Err(values::Error::Unsafe { variable, reason }) => {
+                format!("the step can fail on the value of {variable}: {reason}")
+            }
+            _ => match values::shell_text_variables(command, &scope).first() {
+                Some(variable) => format!(
+                    "the step waits for approval unless {variable} is an address, a number or a \
+                     plain name; use a `program` command to pass any text"
+                ),
+                None => return,
+            },
+        };
+        self.add(ProblemLevel::Warning, &["commands", index], text);
     }
 
     fn check_request(&mut self, index: &str, http: &Http) {
@@ -288,6 +296,35 @@ impl StepChecker<'_, '_> {
             );
             self.add(ProblemLevel::Warning, &["commands", index, "command"], text);
         }
+    }
+}
+
+/// Returns the IDs of the steps that could pass text from outside the playbook to a shell.
+pub fn shell_text_steps(playbook: &Playbook) -> Vec<&Id> {
+    let steps = playbook.workflow.values();
+    let scopes =
+        steps.clone().map(|step| &step.step_variables).chain([&playbook.playbook_variables]);
+    let outputs: BTreeSet<&String> = steps.flat_map(assigned_variables).collect();
+    let samples: Variables = scopes
+        .flatten()
+        .filter(|(name, variable)| variable.external || outputs.contains(name))
+        .map(|(name, variable)| (name.clone(), with_sample_value(variable)))
+        .collect();
+
+    let scope = VariableScope(vec![&samples]);
+    let takes_text = |step: &Step| {
+        let StepKind::Action { commands, .. } = &step.kind else { return false };
+        let undo = step.extension().ok().and_then(|extension| extension.undo);
+        let mut commands = commands.iter().chain(&undo);
+        commands.any(|command| !values::shell_text_variables(command, &scope).is_empty())
+    };
+    playbook.workflow.iter().filter(|(_, step)| takes_text(step)).map(|(id, _)| id).collect()
+}
+
+fn assigned_variables(step: &Step) -> &[String] {
+    match &step.kind {
+        StepKind::Action { out_args, .. } | StepKind::PlaybookAction { out_args, .. } => out_args,
+        _ => &[],
     }
 }
 

@@ -159,10 +159,10 @@ fn unrunnable_playbook_is_accepted_with_problem() {
 }
 
 #[test]
-fn shell_command_that_would_refuse_text_is_a_warning() {
+fn shell_command_that_may_get_text_is_a_warning() {
     for (line, expected) in [
         ("python3 -c __state__:value", vec![ProblemLevel::Warning]),
-        ("/opt/lock __state__:value", vec![]),
+        ("/opt/lock __state__:value", vec![ProblemLevel::Warning]),
         ("nft add element inet f bad { __address__:value }", vec![]),
     ] {
         let found = problems(|playbook| {

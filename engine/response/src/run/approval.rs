@@ -21,7 +21,7 @@ struct Plan {
 }
 
 impl Run {
-    /// Requests approval if the step requires it, and otherwise issues its first action.
+    /// Requests approval if the step requires it, and otherwise issues its next action.
     pub(super) fn approve_or_act(
         &mut self,
         now: Timestamp,
@@ -33,7 +33,9 @@ impl Run {
             Ok(approval) => approval,
             Err(reason) => return vec![Transition::Finish(task, Err(reason))],
         };
-        let Some(approval) = approval else { return self.issue_next(now, task, 0, effects) };
+        let Some(approval) = approval else {
+            return self.issue_next(now, task, self.issued_count(task), effects);
+        };
 
         let until = deadline_after(now, f64::from(approval.minutes) * 60.0);
         let phase = Phase::Approving { key: self.plan(task, until).key, agreed: BTreeSet::new() };
@@ -42,21 +44,31 @@ impl Run {
         Vec::new()
     }
 
+    /// Returns the number of actions that a task has issued.
+    pub(super) fn issued_count(&self, task: usize) -> usize {
+        self.actions.iter().filter(|issued| issued.task == task).count()
+    }
+
     /// Returns the approval that the step declares, or else the default one if the run lists the
-    /// step in `approve`.
+    /// step in `approve` or its shell commands would receive text.
     fn approval(&self, task: usize, step: &Step) -> Result<Option<Approval>, String> {
         let extension =
             step.extension().map_err(|error| format!("invalid step extension: {error}"))?;
-        let required = self.approve.contains(&self.tasks[task].step).then(Approval::default);
+        let is_required = self.approve.contains(&self.tasks[task].step)
+            || !self.unapproved_step_text(task).is_empty();
+        let required = is_required.then(Approval::default);
         // A step cannot opt out of an approval that the run requires.
         Ok(extension.approval.filter(|approval| approval.people > 0).or(required))
     }
 
-    /// Returns the current plan of a step. Actions with unset variables appear unsubstituted.
+    /// Returns the remaining plan of a step. Actions with unset variables appear unsubstituted.
     fn plan(&self, task: usize, deadline: Timestamp) -> Plan {
         let step = self.step_of(task);
         let mut actions = Vec::new();
-        while let Some(template) = self.action_template(task, &step, actions.len(), deadline) {
+        let first = self.issued_count(task);
+        while let Some(template) =
+            self.action_template(task, &step, first + actions.len(), deadline)
+        {
             actions.push(self.substitute(task, &template).unwrap_or(template));
         }
 
@@ -69,6 +81,9 @@ impl Run {
         let step_key = self.key(task, usize::MAX);
         let mut parts = vec![step_key.as_str()];
         parts.extend(serialized.iter().map(String::as_str));
+        // The undo command is not among the actions, but its text is approved with them.
+        let text = self.text_keys(task);
+        parts.extend(text.iter().map(ActionKey::as_str));
         Plan { actions, key: ActionKey::from_parts(&parts) }
     }
 
@@ -77,9 +92,11 @@ impl Run {
         let Phase::Approving { key, agreed } = &waiting.phase else { return None };
         let deadline = waiting.until?;
 
-        let people = self.approval(task, &self.step_of(task)).ok()??.people;
+        // The text that required the approval may have changed to a plain value since.
+        let people = self.approval(task, &self.step_of(task)).ok()?.unwrap_or_default().people;
         let plan = self.plan(task, deadline).actions;
-        let prompt = Prompt::Approval { plan, people, agreed: agreed.clone() };
+        let prompt =
+            Prompt::Approval { plan, people, agreed: agreed.clone(), text: self.text_values(task) };
         Some(RunEffect::Ask(Question {
             key: key.clone(),
             step: waiting.step.clone(),
@@ -128,7 +145,8 @@ impl Run {
                 if agreed.len() < usize::from(people) {
                     return Vec::new();
                 }
-                self.issue_next(now, task, 0, effects)
+                self.approve_text(task);
+                self.issue_next(now, task, self.issued_count(task), effects)
             }
             UserAnswer::Refused { reason } => {
                 vec![Transition::Finish(task, Err(format!("rejected by {by}: {reason}")))]

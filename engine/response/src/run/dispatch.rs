@@ -99,6 +99,11 @@ impl Run {
             Err(error) => return vec![Transition::Finish(task, Err(error.to_string()))],
         };
 
+        // An earlier command of the step may have returned text that nobody has seen.
+        if !self.unapproved_text(task, &template.command).is_empty() {
+            return self.approve_or_act(now, task, &step, effects);
+        }
+
         // The deadline depends on the command, so the template has only a provisional one.
         let is_manual = matches!(request.command, Command::Manual(_));
         let default_timeout = if is_manual { MANUAL_TIMEOUT_SECS } else { ACTION_TIMEOUT_SECS };

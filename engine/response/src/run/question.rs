@@ -77,6 +77,8 @@ pub enum Prompt {
         /// Number of distinct approvers required.
         people: u8,
         agreed: BTreeSet<Text>,
+        /// The text from outside the playbook that its shell commands would receive, by variable.
+        text: BTreeMap<String, String>,
     },
     /// Requests a manual action. Expects [`UserAnswer::Done`] or [`UserAnswer::NotDone`].
     Manual {

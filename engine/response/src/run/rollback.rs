@@ -10,7 +10,7 @@
 use super::question::{ActionStatus, IssuedAction, Prompt, Question};
 use super::{ACTION_TIMEOUT_SECS, Run, RunEffect, RunOutcome, RunState, deadline_after};
 use crate::action_request::{ActionKey, ActionRequest};
-use crate::document::Command;
+use crate::document::{Command, TextCommand};
 use crate::values;
 use domain::{Text, Timestamp};
 
@@ -49,8 +49,19 @@ impl Run {
     pub(super) fn undo_command(&self, action: usize) -> Result<Option<Command>, String> {
         let task = self.actions[action].task;
         let extension = self.step_of(task).extension().map_err(|error| error.to_string())?;
-        let fill = |command: &Command| values::command(command, &self.visible_variables(task));
-        extension.undo.as_ref().map(fill).transpose().map_err(|error| error.to_string())
+        let Some(template) = extension.undo else { return Ok(None) };
+        let command = values::command(&template, &self.visible_variables(task))
+            .map_err(|error| error.to_string())?;
+
+        // The step's own output can bring new text, which an undo has no approval for.
+        let has_text = !self.unapproved_text(task, &template).is_empty();
+        Ok(Some(match command {
+            Command::Ssh(line) | Command::Bash(line) if has_text => Command::Manual(TextCommand {
+                command: format!("Check the text in this command, and run it: {}", line.command),
+                ..TextCommand::default()
+            }),
+            command => command,
+        }))
     }
 
     /// Starts the rollback. This also applies to a run that has ended.

@@ -40,6 +40,8 @@ pub struct RunParams<'a> {
     pub values: BTreeMap<String, String>,
     /// Steps that require approval in addition to those that declare it.
     pub approve: BTreeSet<Id>,
+    /// Steps whose shell commands take any text without approval.
+    pub safe_for_text: BTreeSet<Id>,
     /// Resolves a called playbook by its ID and optional version.
     pub lookup: &'a dyn Fn(&str, Option<&str>) -> Option<Playbook>,
 }
@@ -109,6 +111,8 @@ impl Run {
             tasks: Vec::new(),
             actions: Vec::new(),
             approve: start.approve,
+            safe_for_text: start.safe_for_text,
+            approved_text: BTreeSet::new(),
             state: RunState::Running,
             wake: None,
             original_id: None,

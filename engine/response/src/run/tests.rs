@@ -46,7 +46,17 @@ fn variable(kind: &str, value: &str) -> Value {
 fn begin(playbook: Playbook) -> Result<(Run, Vec<RunEffect>), Error> {
     let none = |_: &str, _: Option<&str>| None;
     let (values, approve) = (BTreeMap::new(), BTreeSet::new());
-    Run::start(NOW, RunParams { id: "run-1".into(), playbook, values, approve, lookup: &none })
+    Run::start(
+        NOW,
+        RunParams {
+            id: "run-1".into(),
+            playbook,
+            values,
+            approve,
+            safe_for_text: Default::default(),
+            lookup: &none,
+        },
+    )
 }
 
 fn run(steps: Value, variables: Value) -> (Run, Vec<RunEffect>) {
@@ -250,16 +260,28 @@ fn called_playbook_receives_and_returns_variables() {
     assert_eq!(begin(outer.clone()).unwrap_err(), Error::Missing("playbook--2".into()));
     let lookup = |id: &str, _: Option<&str>| (id == "playbook--2").then(|| called.clone());
     let (values, approve) = (BTreeMap::new(), BTreeSet::new());
-    let start =
-        RunParams { id: "r".into(), playbook: outer.clone(), values, approve, lookup: &lookup };
+    let start = RunParams {
+        id: "r".into(),
+        playbook: outer.clone(),
+        values,
+        approve,
+        safe_for_text: Default::default(),
+        lookup: &lookup,
+    };
     let (mut run, first) = Run::start(NOW, start).unwrap();
     assert_eq!(summarize(&first), ["lock ann"]);
     assert_eq!(done(&mut run, "lock ann", "7"), ["tell 7"]);
     assert_eq!(done(&mut run, "tell 7", ""), ["succeeded"]);
     let circle = |_: &str, _: Option<&str>| Some(outer.clone());
     let (values, approve) = (BTreeMap::new(), BTreeSet::new());
-    let start =
-        RunParams { id: "r".into(), playbook: outer.clone(), values, approve, lookup: &circle };
+    let start = RunParams {
+        id: "r".into(),
+        playbook: outer.clone(),
+        values,
+        approve,
+        safe_for_text: Default::default(),
+        lookup: &circle,
+    };
     assert!(matches!(Run::start(NOW, start), Err(Error::TooDeep(_))));
 }
 

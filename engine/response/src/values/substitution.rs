@@ -4,6 +4,7 @@
 //! last argument of `substitute` selects the escaping that keeps a value from injecting syntax.
 
 use super::escape::{Json, OneLine, Plain, Url, Xml, substitute};
+use super::plain::is_plain;
 use super::shell::Shell;
 use super::{Error, VariableScope};
 use crate::document::{Authentication, Command, Http, Id, Secret, Target};
@@ -11,13 +12,16 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
+/// The variable that holds the link to a run. The node builds it, so no log can influence it.
+const LINK_VARIABLE: &str = "__link__";
+
 /// Returns the command with its base64 decoded and its variables substituted.
 pub fn command(command: &Command, scope: &VariableScope<'_>) -> Result<Command, Error> {
     let mut result = decode(command)?;
     match &mut result {
         Command::Manual(line) => line.command = substitute(&line.command, scope, Plain)?,
         Command::Ssh(line) | Command::Bash(line) => {
-            line.command = substitute(&line.command, scope, Shell::new(&line.command, scope)?)?;
+            line.command = substitute(&line.command, scope, Shell::default())?;
         }
         Command::HttpApi(http) | Command::Openc2Http(http) => request(http, scope)?,
         Command::Other(_) => {}
@@ -35,6 +39,22 @@ pub fn texts(command: &Command) -> Result<Vec<String>, Error> {
         }
         Command::Other(_) => Vec::new(),
     })
+}
+
+/// Returns the variables that would give a shell command text other than a plain value.
+pub fn shell_text_variables(command: &Command, scope: &VariableScope<'_>) -> Vec<String> {
+    if !matches!(command, Command::Ssh(_) | Command::Bash(_)) {
+        return Vec::new();
+    }
+    let has_text = |name: &&str| {
+        let Ok((variable, value)) = scope.require(name) else { return false };
+        let is_literal = variable.constant && !variable.external;
+        !is_literal && *name != LINK_VARIABLE && !is_plain(value)
+    };
+
+    // A command that cannot be decoded is never run.
+    let lines = texts(command).unwrap_or_default();
+    lines.iter().flat_map(|line| super::names(line)).filter(has_text).map(String::from).collect()
 }
 
 /// Decodes the base64 properties of a command. A binary body stays encoded.

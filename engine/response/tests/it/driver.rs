@@ -39,7 +39,14 @@ impl Simulation {
         let now = Timestamp::from_micros(1_800_000_000_000_000);
         let lookup = |id: &str, _: Option<&str>| (id == called.id).then(|| called.clone());
         let (values, approve) = (BTreeMap::new(), BTreeSet::new());
-        let start = RunParams { id: "run".into(), playbook, values, approve, lookup: &lookup };
+        let start = RunParams {
+            id: "run".into(),
+            playbook,
+            values,
+            approve,
+            safe_for_text: Default::default(),
+            lookup: &lookup,
+        };
         let (run, effects) = Run::start(now, start).unwrap();
         let (open, issued, repeated) = (Pending::new(), BTreeSet::new(), BTreeSet::new());
         let mut simulation = Self { run, now, open, wake: None, issued, repeated, seed, killed };

@@ -10,6 +10,7 @@
 mod driver;
 mod generator;
 mod properties;
+mod shell;
 mod soarca;
 
 /// Returns a proptest configuration with a fixed seed.

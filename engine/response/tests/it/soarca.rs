@@ -38,7 +38,14 @@ const NOW: Timestamp = Timestamp::from_micros(1_800_000_000_000_000);
 fn begin(name: &str) -> (Run, Vec<RunEffect>) {
     let (values, approve) = (BTreeMap::new(), BTreeSet::new());
     let playbook = imported(name);
-    let start = RunParams { id: name.into(), playbook, values, approve, lookup: &|_, _| None };
+    let start = RunParams {
+        id: name.into(),
+        playbook,
+        values,
+        approve,
+        safe_for_text: Default::default(),
+        lookup: &|_, _| None,
+    };
     Run::start(NOW, start).unwrap()
 }
 
@@ -111,7 +118,14 @@ fn unrunnable_example_fails_to_start_with_reason() {
     for name in ["powershell", "fin"] {
         let playbook = imported(name);
         let (values, approve) = (BTreeMap::new(), BTreeSet::new());
-        let start = RunParams { id: name.into(), playbook, values, approve, lookup: &|_, _| None };
+        let start = RunParams {
+            id: name.into(),
+            playbook,
+            values,
+            approve,
+            safe_for_text: Default::default(),
+            lookup: &|_, _| None,
+        };
         let reason = Run::start(NOW, start).unwrap_err().to_string();
         assert!(reason.contains("which cannot be run: "), "{reason}");
     }

@@ -1,5 +1,6 @@
 //! The site's response configuration, a user-written document that is replicated to all nodes.
 
+use crate::cache::ActivePlaybook;
 use cluster::replication::ReplicatedFinding;
 use domain::entropy::mix64;
 use domain::{EntityId, FindingClass, Severity, Timestamp};
@@ -7,11 +8,12 @@ use host::tls::{TlsError, TlsOptions};
 use response::actions::confinement::LocalActuators;
 use response::actions::ldap::LDAPS_PORT;
 use response::actions::{Actuator, SiteConfig, SiteConfigError};
+use response::document::Id;
 use response::safety::ProtectedEntry;
 use response::selection::Criticality;
 use search::findings::{Query, QueryError};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Stands for the playbook that the selector ranks highest, unless a playbook has this name.
 pub const BEST: &str = "best";
@@ -75,12 +77,24 @@ pub struct ResponseConfig {
     /// Unlisted ones are medium.
     pub criticality: BTreeMap<Criticality, Vec<ProtectedEntry>>,
     pub automatic: Vec<AutomaticRule>,
+    /// The shell steps that treat any text as data, and so take it without approval.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub safe_for_text: Vec<StepName>,
     /// Release 0.2.0 rejects the table, even an empty one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub regions: Option<Regions>,
     /// The TLS settings of actuators and other HTTP targets, by `HOST:PORT` or `HOST`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub tls: BTreeMap<String, TlsOptions>,
+}
+
+/// A step of a published playbook.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct StepName {
+    pub playbook: String,
+    /// The step's name or ID.
+    pub step: String,
 }
 
 /// The kind of record that triggers an automatic rule.
@@ -197,12 +211,40 @@ impl ResponseConfig {
         Ok(())
     }
 
+    pub(crate) fn is_safe_for_text(&self, active: &ActivePlaybook, id: &Id) -> bool {
+        let name = active.playbook.workflow.get(id).map(|step| &step.name);
+        let mut declared = self.safe_for_text.iter().filter(|safe| safe.playbook == *active.name);
+        declared.any(|safe| safe.step == *id || (Some(&safe.step) == name && !safe.step.is_empty()))
+    }
+
+    /// Returns the IDs of the declared steps. An ID that a copy of the playbook shares, and that is
+    /// not declared there, does not count, because a run may call both.
+    pub(crate) fn steps_safe_for_text(&self, called: &[&ActivePlaybook]) -> BTreeSet<Id> {
+        let steps = called.iter().flat_map(|active| {
+            active.playbook.workflow.keys().map(|id| (id, self.is_safe_for_text(active, id)))
+        });
+        let undeclared: BTreeSet<&Id> =
+            steps.clone().filter(|(_, is_safe)| !is_safe).map(|(id, _)| id).collect();
+        steps.map(|(id, _)| id).filter(|id| !undeclared.contains(id)).cloned().collect()
+    }
+
+    /// Returns a setting that release 0.3.0 would reject, if there is one.
+    pub(crate) fn newest_setting(&self) -> Option<&'static str> {
+        let settings = [("[[safe_for_text]]", !self.safe_for_text.is_empty())];
+        settings.into_iter().find_map(|(name, is_used)| is_used.then_some(name))
+    }
+
     pub(crate) fn local_actuators(&self, region: &str) -> Option<&LocalActuators> {
         self.regions.as_ref()?.get(region)
     }
 
     pub(crate) fn incident_rules(&self) -> Vec<&AutomaticRule> {
         self.automatic.iter().filter(|rule| rule.is_on_incidents()).collect()
+    }
+
+    /// Returns the rules whose runs need no approval.
+    pub(crate) fn unattended_rules(&self) -> impl Iterator<Item = &AutomaticRule> {
+        self.automatic.iter().filter(|rule| !rule.approval)
     }
 
     pub fn link(&self, run: &str) -> Option<String> {

@@ -168,6 +168,7 @@ mod tests {
             playbook: serde_json::from_str(text).unwrap(),
             values: [("__address__".into(), "192.0.2.1".into())].into(),
             approve: BTreeSet::new(),
+            safe_for_text: Default::default(),
             lookup: &|_, _| None,
         };
         let now = domain::Timestamp::from_micros(1_800_000_000_000_000);

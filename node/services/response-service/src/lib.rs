@@ -23,6 +23,7 @@
 //! choice of playbooks.
 
 pub mod adapters;
+mod advisories;
 mod automatic;
 mod cache;
 mod capacity;
@@ -134,6 +135,8 @@ pub struct ResponseService {
     spool: RunSpool,
     /// The pre-approved playbooks that this region could not run while detached.
     detached_warnings: Mutex<Vec<String>>,
+    /// The warnings about unattended rules that may wait for approval.
+    advisories: Mutex<Vec<String>>,
     playbook_cache: PlaybookCache,
     /// The cached configuration and the hash of its document.
     config: Mutex<Option<(Hash, Arc<ResponseConfig>)>>,
@@ -159,6 +162,7 @@ impl ResponseService {
         Arc::new(Self {
             spool: RunSpool::open(&deps.data),
             detached_warnings: Mutex::default(),
+            advisories: Mutex::default(),
             deps,
             incidents: OnceLock::new(),
             playbook_cache: PlaybookCache::default(),
@@ -244,7 +248,8 @@ impl ResponseService {
 impl observability::Reporter for ResponseService {
     fn warnings(&self) -> Vec<String> {
         let unusable_playbooks = lock(&self.detached_warnings).clone();
-        [self.protection_warnings(), self.spool.warnings(), unusable_playbooks].concat()
+        let advisories = lock(&self.advisories).clone();
+        [self.protection_warnings(), self.spool.warnings(), unusable_playbooks, advisories].concat()
     }
 
     /// Lists each configured actuator with the result of its last request, if it has had one.
@@ -289,8 +294,14 @@ impl DocumentOwner for ResponseService {
         text: &'a [u8],
     ) -> BoxFuture<'a, Result<(), DocumentRejection>> {
         Box::pin(async move {
-            let ResponseConfig { automatic: rules, site, tls, regions, .. } =
-                ResponseConfig::parse(text).map_err(DocumentRejection::invalid)?;
+            let config = ResponseConfig::parse(text).map_err(DocumentRejection::invalid)?;
+            if let Some(setting) = config.newest_setting()
+                && !self.deps.control_log.supports(Feature::ResponseSettings)
+            {
+                return Err(DocumentRejection::SettingNeedsUpgrade { setting: setting.into() });
+            }
+
+            let ResponseConfig { automatic: rules, site, tls, regions, .. } = config;
             if !tls.is_empty() && !self.deps.control_log.supports(Feature::Integrations) {
                 return Err(DocumentRejection::SettingNeedsUpgrade { setting: "[tls]".into() });
             }

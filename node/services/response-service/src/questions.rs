@@ -12,6 +12,10 @@ use response::action_request::ActionRequest;
 use response::actions::{ActuatorTask, Progress, tasks};
 use response::document::Command;
 use response::run::{self, Question, UserAnswer};
+use std::collections::BTreeMap;
+
+/// The length to which a question shortens a value. Its plan has the whole command.
+const MAX_SHOWN_BYTES: usize = 200;
 
 /// Returns the instructions of a manual command, or the type of any other command.
 pub fn command_text(command: &Command) -> &str {
@@ -86,6 +90,16 @@ fn approval_text(plan: &[String], missing_approvals: usize) -> String {
     }
 }
 
+/// Explains why a step needs an approval that its playbook and rule did not ask for.
+pub(super) fn hold_reason(text: &BTreeMap<String, String>) -> Option<String> {
+    let (name, value) = text.first_key_value()?;
+    let shown = &value[..value.floor_char_boundary(MAX_SHOWN_BYTES)];
+    Some(format!(
+        "The value of {name}, {shown:?}, is not an address, a number or a plain name. An attacker \
+         may have written it, and the command may run it as code."
+    ))
+}
+
 /// Describes what the undo command of a question's step does, if the playbook defines one.
 fn playbook_undo(stored: &StoredRun, question: &Question) -> Option<String> {
     let step = stored.run.playbooks().find_map(|playbook| playbook.workflow.get(&question.step))?;
@@ -139,13 +153,17 @@ impl ResponseService {
     pub(super) fn question_view(&self, stored: &StoredRun, question: &Question) -> RunQuestion {
         let mut consequences = Consequences::default();
         let prompt_text = match &question.prompt {
-            run::Prompt::Approval { plan: actions, people, agreed } => {
+            run::Prompt::Approval { plan: actions, people, agreed, text } => {
                 consequences = self.consequences(actions);
                 if let Some(text) = playbook_undo(stored, question) {
                     consequences.undo = vec![text];
                 }
                 let missing_approvals = usize::from(*people).saturating_sub(agreed.len());
-                approval_text(&consequences.plan, missing_approvals)
+                let request = approval_text(&consequences.plan, missing_approvals);
+                match hold_reason(text) {
+                    Some(reason) => format!("{request} {reason}"),
+                    None => request,
+                }
             }
             run::Prompt::Manual { action, .. } => {
                 format!("Manual step: {}", command_text(&action.command))

@@ -127,6 +127,7 @@ impl Behavior for Selector {
         cx.spawn(Arc::clone(&self.service).watch());
         cx.spawn(Arc::clone(&self.service).watch_incidents());
         cx.spawn(Arc::clone(&self.service).follow_detachment());
+        cx.spawn(Arc::clone(&self.service).watch_advisories());
     }
 
     async fn handle(

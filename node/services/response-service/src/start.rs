@@ -17,7 +17,7 @@ use coordination::control_log::limits::MAX_RUNS;
 use domain::{FindingId, Timestamp};
 use host::entropy::secret;
 use observability::control_log::{IN_EFFECT_HIGH_WATER, RUNS_HIGH_WATER};
-use response::document::Playbook;
+use response::document::{Playbook, StepKind};
 use response::run::{Run, RunParams};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -152,8 +152,8 @@ impl ResponseService {
         let id = request.id.clone().unwrap_or_else(|| secret()[..12].to_owned());
 
         let mut values = record.map_or_else(BTreeMap::new, finding_variables);
-        let link = self.config().and_then(|config| config.link(&id));
-        if let Some(link) = link {
+        let config = self.config().unwrap_or_default();
+        if let Some(link) = config.link(&id) {
             values.insert("__link__".into(), link);
         }
         // These are offered to every playbook, but a run rejects any that it does not expect.
@@ -161,6 +161,7 @@ impl ResponseService {
         values.retain(|name, _| declared.get(name).is_some_and(|variable| variable.external));
         values.extend(request.values.clone());
 
+        let safe_for_text = config.steps_safe_for_text(&with_callees(playbook, others));
         let others = || others.iter().map(|entry| &*entry.playbook);
         let mut approve = BTreeSet::new();
         if request.approval {
@@ -181,6 +182,7 @@ impl ResponseService {
             playbook: playbook.clone(),
             values,
             approve,
+            safe_for_text,
             lookup: &lookup,
         };
         // The run's owner obtains the effects again from the stored state.
@@ -224,6 +226,27 @@ pub fn find_active<'a>(
         let known = if all.is_empty() { "none".into() } else { all.join(", ") };
         format!("playbook {name:?} has no active version; active playbooks: {known}")
     })
+}
+
+/// Returns the active versions of `playbook` and of all that it calls.
+pub(super) fn with_callees<'a>(
+    playbook: &Playbook,
+    active: &'a [ActivePlaybook],
+) -> Vec<&'a ActivePlaybook> {
+    let mut found: Vec<_> = active.iter().filter(|entry| *entry.playbook == *playbook).collect();
+    let mut visited = 0;
+    while let Some(&caller) = found.get(visited) {
+        for step in caller.playbook.workflow.values() {
+            let StepKind::PlaybookAction { playbook_id, .. } = &step.kind else { continue };
+            for callee in active.iter().filter(|entry| entry.playbook.id == *playbook_id) {
+                if !found.iter().any(|known| known.name == callee.name) {
+                    found.push(callee);
+                }
+            }
+        }
+        visited += 1;
+    }
+    found
 }
 
 /// Returns whether `text` denotes `at`. A playbook's version is its modification time.

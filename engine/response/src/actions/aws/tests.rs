@@ -126,7 +126,14 @@ fn shipped_playbook_plans_state_no_expiry() {
         assert!(report.problems.is_empty(), "{:?}", report.problems);
         let (playbook, values) = (report.accepted().unwrap(), [(name.into(), value.into())].into());
         let (id, approve) = ("run".into(), [].into());
-        let start = RunParams { id, playbook, values, approve, lookup: &|_, _| None };
+        let start = RunParams {
+            id,
+            playbook,
+            values,
+            approve,
+            safe_for_text: Default::default(),
+            lookup: &|_, _| None,
+        };
         let (_, effects) = Run::start(NOW, start).unwrap();
         let RunEffect::Execute(action) = &effects[0] else { panic!("{effects:?}") };
         let plan = tasks(action, &site(&json!({})), NOW).unwrap()[0].to_string();

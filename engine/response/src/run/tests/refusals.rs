@@ -12,6 +12,7 @@ fn params<'a>(playbook: Playbook) -> RunParams<'a> {
         playbook,
         values: BTreeMap::new(),
         approve: BTreeSet::new(),
+        safe_for_text: Default::default(),
         lookup: &|_, _| None,
     }
 }

@@ -14,6 +14,7 @@ pub fn stored_run(id: &str) -> StoredRun {
         playbook: from_value(playbook).unwrap(),
         values: BTreeMap::new(),
         approve: BTreeSet::new(),
+        safe_for_text: Default::default(),
         lookup: &|_, _| None,
     };
     let metadata = json!({
@@ -40,7 +41,12 @@ fn ambiguous_or_repeated_answer_finds_no_question() {
     let pending = ["a", "b"].map(|step| Question {
         key: ActionKey::from_parts(&[step]),
         step: step.into(),
-        prompt: Prompt::Approval { plan: Vec::new(), people: 1, agreed: [].into() },
+        prompt: Prompt::Approval {
+            plan: Vec::new(),
+            people: 1,
+            agreed: [].into(),
+            text: [].into(),
+        },
         deadline: Timestamp::from_micros(0),
         note: None,
     });
