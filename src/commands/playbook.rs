@@ -110,6 +110,8 @@ pub enum SamplePlaybook {
     RevokeIamSessions,
     /// Deactivate an AWS access key until undone
     DeactivateAccessKey,
+    /// End the sessions of a Linux account with a declared program
+    EndSessions,
 }
 
 impl SamplePlaybook {
@@ -130,6 +132,7 @@ impl SamplePlaybook {
             Self::DeactivateAccessKey => {
                 include_str!("../../content/playbooks/deactivate-access-key.json")
             }
+            Self::EndSessions => include_str!("../../content/playbooks/end-sessions.json"),
         }
     }
 }

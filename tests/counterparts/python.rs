@@ -38,6 +38,7 @@ python_tests! {
     bucket,
     kafka_faults,
     notification_channels,
+    declared_programs,
     aws_iam,
     active_directory,
     analysis_and_export,

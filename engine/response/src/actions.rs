@@ -24,6 +24,7 @@ pub mod ldap;
 pub mod nftables;
 pub mod okta;
 pub mod openc2;
+pub mod program;
 mod reconcile;
 mod redact;
 mod replay;

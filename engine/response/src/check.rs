@@ -189,7 +189,8 @@ pub fn unrunnable(playbook: &Playbook) -> Vec<(Id, String)> {
                 }
                 "jupyter" => "notebook servers are not supported; use a manual command",
                 "caldera-cmd" => "attack emulation is not supported",
-                _ => "unknown command type; use http-api, openc2-http, ssh or manual",
+                "program" => "it needs a name in `command`, and only strings in `values`",
+                _ => "unknown command type; use http-api, openc2-http, program, ssh or manual",
             };
             let reason = format!("step {name} uses {kind}, which cannot be run: {hint}");
             steps.push((id.clone(), reason));

@@ -9,7 +9,7 @@ mod moment;
 mod step;
 mod target;
 
-pub use command::{Command, Http, Other, TextCommand};
+pub use command::{Command, Http, Other, ProgramCall, TextCommand};
 pub use extension::{Approval, EXTENSION, StepExtension};
 pub use step::{Step, StepEdge, StepKind};
 pub use target::{Agent, Authentication, Secret, Target};

@@ -88,9 +88,9 @@ fn check_playbook(text: &str) -> Result<(), String> {
 
     for step in report.playbook.ok_or("not a playbook")?.workflow.values() {
         let StepKind::Action { commands, .. } = &step.kind else { continue };
-        if let Some(command) =
-            commands.iter().find(|command| matches!(command, Command::Bash(_) | Command::Ssh(_)))
-        {
+        if let Some(command) = commands.iter().find(|command| {
+            matches!(command, Command::Bash(_) | Command::Ssh(_) | Command::Program(_))
+        }) {
             return Err(format!(
                 "a pack holds data only, so it cannot have {} commands",
                 command.kind()

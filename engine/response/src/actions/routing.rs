@@ -41,6 +41,10 @@ pub enum Error {
     RemovedActuator(String),
     #[error("integration {actuator} cannot {operation}")]
     Unsupported { actuator: String, operation: &'static str },
+    #[error("program {0:?} is not declared: add it under `[site.programs]`")]
+    UndeclaredProgram(String),
+    #[error(transparent)]
+    Program(#[from] super::program::Error),
     #[error("{0}")]
     Invalid(String),
 }
@@ -99,6 +103,11 @@ fn route<'a>(
         Command::Ssh(line) => {
             let host = ExecutionHost::Ssh(SshLogin::from_target(server).map_err(Error::Invalid)?);
             Arc::new(ShellCommand { host, text: line.command.clone() })
+        }
+        Command::Program(call) => {
+            let program = site.programs.get(&call.command);
+            let program = program.ok_or_else(|| Error::UndeclaredProgram(call.command.clone()))?;
+            Arc::new(program.with_values(&call.values)?)
         }
         Command::HttpApi(http) => {
             let call = HttpCall::new(http, server, &request.key, "application/json");

@@ -1,6 +1,7 @@
 //! A site's actuator configuration.
 
 use super::host::Endpoint;
+use super::program::Program;
 use super::task::ActuatorDriver;
 use crate::safety::{ProtectedEntry, SafetyPolicy};
 use serde::{Deserialize, Serialize};
@@ -24,6 +25,9 @@ pub struct SiteConfig {
     pub longest_minutes: u32,
     /// Whether playbooks may run shell commands on the nodes.
     pub bash: bool,
+    /// The programs that `program` commands may run, by name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub programs: BTreeMap<String, Program>,
 }
 
 /// A setting that would make a response fail. Users know actuators as integrations.
@@ -35,6 +39,8 @@ pub enum SiteConfigError {
     InvalidSettings { name: String, reason: &'static str },
     #[error("integration {name} has an invalid host or address: {host:?}")]
     InvalidHost { name: String, host: String },
+    #[error("program {name} {reason}")]
+    InvalidProgram { name: String, reason: &'static str },
 }
 
 impl Default for SiteConfig {
@@ -46,6 +52,7 @@ impl Default for SiteConfig {
             minutes: 60,
             longest_minutes: 7 * 24 * 60,
             bash: false,
+            programs: BTreeMap::new(),
         }
     }
 }
@@ -73,6 +80,11 @@ impl SiteConfig {
                     name: name.clone(),
                 });
             }
+        }
+
+        for (name, program) in &self.programs {
+            let invalid = |reason| SiteConfigError::InvalidProgram { name: name.clone(), reason };
+            program.check().map_err(invalid)?;
         }
 
         for (name, actuator) in &self.actuators {

@@ -46,20 +46,30 @@ impl SshLogin {
     }
 }
 
-impl ShellCommand {
-    /// Runs the command and returns its output. If `is_retry` is set, it may have run before.
-    pub(super) fn run(&self, is_retry: bool, replies: &[IoReply]) -> Progress<String> {
-        match self.host.classify_replies(replies).first() {
-            None if is_retry => {
-                Progress::Unknown("the command may already have run; check the host".into())
-            }
-            None => Progress::Request(self.request()),
-            Some(reply) => match reply.output() {
-                Ok(output) => Progress::Done(output.to_owned()),
-                Err(reason) if matches!(reply, IoReply::Lost(_)) => Progress::Unknown(reason),
-                Err(reason) => Progress::Failed(reason),
-            },
+/// Performs an opaque `request`, and returns its output. If `is_retry` is set, it may have been
+/// performed before.
+pub(super) fn run_once(
+    host: &ExecutionHost,
+    request: IoRequest,
+    is_retry: bool,
+    replies: &[IoReply],
+) -> Progress<String> {
+    match host.classify_replies(replies).first() {
+        None if is_retry => {
+            Progress::Unknown("the command may already have run; check the host".into())
         }
+        None => Progress::Request(request),
+        Some(reply) => match reply.output() {
+            Ok(output) => Progress::Done(output.to_owned()),
+            Err(reason) if matches!(reply, IoReply::Lost(_)) => Progress::Unknown(reason),
+            Err(reason) => Progress::Failed(reason),
+        },
+    }
+}
+
+impl ShellCommand {
+    pub(super) fn run(&self, is_retry: bool, replies: &[IoReply]) -> Progress<String> {
+        run_once(&self.host, self.request(), is_retry, replies)
     }
 
     fn request(&self) -> IoRequest {

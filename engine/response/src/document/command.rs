@@ -14,6 +14,8 @@ pub enum Command {
     Openc2Http(Http),
     Ssh(TextCommand),
     Bash(TextCommand),
+    /// Watchfire's own type, which runs a declared program without a shell.
+    Program(ProgramCall),
     /// An unsupported command, which can be loaded and displayed but not run.
     #[serde(untagged)]
     Other(Other),
@@ -30,6 +32,7 @@ impl Command {
             Self::Openc2Http(_) => "openc2-http",
             Self::Ssh(_) => "ssh",
             Self::Bash(_) => "bash",
+            Self::Program(_) => "program",
             Self::Other(other) => &other.kind,
         }
     }
@@ -46,6 +49,19 @@ pub struct TextCommand {
     pub command_b64: Option<String>,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub description: String,
+    /// All other properties, unchanged.
+    #[serde(flatten)]
+    pub rest: Map<String, Value>,
+}
+
+/// A call of a program that the response configuration declares.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ProgramCall {
+    /// The program's name in the configuration. Variables are not substituted in it.
+    pub command: String,
+    /// The named values that the program receives.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub values: BTreeMap<String, String>,
     /// All other properties, unchanged.
     #[serde(flatten)]
     pub rest: Map<String, Value>,

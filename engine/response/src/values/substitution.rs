@@ -24,6 +24,11 @@ pub fn command(command: &Command, scope: &VariableScope<'_>) -> Result<Command, 
             line.command = substitute(&line.command, scope, Shell::default())?;
         }
         Command::HttpApi(http) | Command::Openc2Http(http) => request(http, scope)?,
+        Command::Program(call) => {
+            for value in call.values.values_mut() {
+                *value = substitute(value, scope, Plain)?;
+            }
+        }
         Command::Other(_) => {}
     }
     Ok(result)
@@ -37,6 +42,7 @@ pub fn texts(command: &Command) -> Result<Vec<String>, Error> {
             let headers = http.headers.into_values().flatten();
             headers.chain([http.command]).chain(http.content).collect()
         }
+        Command::Program(call) => call.values.into_values().collect(),
         Command::Other(_) => Vec::new(),
     })
 }
@@ -80,7 +86,7 @@ fn decode(command: &Command) -> Result<Command, Error> {
                 }
             }
         }
-        Command::Other(_) => {}
+        Command::Program(_) | Command::Other(_) => {}
     }
     Ok(result)
 }

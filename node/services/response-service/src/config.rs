@@ -230,7 +230,10 @@ impl ResponseConfig {
 
     /// Returns a setting that release 0.3.0 would reject, if there is one.
     pub(crate) fn newest_setting(&self) -> Option<&'static str> {
-        let settings = [("[[safe_for_text]]", !self.safe_for_text.is_empty())];
+        let settings = [
+            ("[[safe_for_text]]", !self.safe_for_text.is_empty()),
+            ("[site.programs]", !self.site.programs.is_empty()),
+        ];
         settings.into_iter().find_map(|(name, is_used)| is_used.then_some(name))
     }
 

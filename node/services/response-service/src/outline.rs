@@ -66,6 +66,7 @@ fn describe_command(command: &Command) -> String {
         // Show only the method, because the path of a webhook is its secret.
         Command::HttpApi(http) => http.command.split(' ').next().unwrap_or_default(),
         Command::Openc2Http(http) => http.content.as_deref().unwrap_or(&http.description),
+        Command::Program(call) => &call.command,
         Command::Other(_) => "not supported",
     };
     format!("{}: {}", command.kind(), redact_urls(text))
