@@ -61,15 +61,16 @@ fn background() -> String {
 fn break_in_is_answered_after_background_has_used_its_share() {
     for (limits, background_runs) in [
         ("", 20),
-        ("effects_per_playbook = 1000\neffects_per_hour = 1000", 32),
-        ("effects_per_hour = 8", 4),
+        ("site.safety = { effects_per_playbook = 1000, effects_per_hour = 1000 }", 32),
+        ("site.safety.effects_per_hour = 8", 4),
+        ("automatic_runs_per_hour = 12", 6),
     ] {
         let site = Site::start();
         let firewall = MockService::recorder();
         let block = json!({ "type": "http-api", "command": "POST / HTTP/1.1" });
         site.cluster.add_playbook("block", 0.9, &block, &firewall);
         site.cluster.set_up_responses(&format!(
-            "[site.safety]\n{limits}\n[[automatic]]\nplaybook = 'block'\nseverity = 'high'\n\
+            "{limits}\n[[automatic]]\nplaybook = 'block'\nseverity = 'high'\n\
              classes = ['brute_force']\napproval = false"
         ));
         send(&site, &background());

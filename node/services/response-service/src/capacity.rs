@@ -12,10 +12,6 @@ use response::admission::{Urgency, Usage};
 use response::document::StepKind;
 use std::collections::BTreeMap;
 
-/// The limit on automatic runs. The cluster stores a limited number of runs, so this leaves room
-/// for manual ones, and keeps recent ones long enough to be undone.
-const MAX_RUNS_PER_HOUR: usize = 64;
-
 const HOUR_SECS: f64 = 3_600.0;
 
 /// The demand of each stored run, by its ID. Under noise, every finding is checked against the
@@ -75,7 +71,7 @@ impl ResponseService {
             .count();
         let unfinished = demands.values().filter(|run| !run.is_finished).count();
         let mut usages = vec![
-            Usage { used: recent_runs, limit: MAX_RUNS_PER_HOUR },
+            Usage { used: recent_runs, limit: config.automatic_run_limit() },
             Usage { used: unfinished, limit: max_unfinished(true, request.approval) },
             Usage { used: in_effect, limit: IN_EFFECT_HIGH_WATER },
         ];
@@ -95,7 +91,7 @@ impl ResponseService {
             });
         }
 
-        recent_runs < MAX_RUNS_PER_HOUR
+        recent_runs < config.automatic_run_limit()
             && !usages.iter().any(|usage| usage.is_reserved_against(urgency))
     }
 

@@ -2,6 +2,7 @@
 
 use crate::cache::ActivePlaybook;
 use cluster::replication::ReplicatedFinding;
+use coordination::control_log::limits::MAX_RUNS;
 use domain::entropy::mix64;
 use domain::{EntityId, FindingClass, Severity, Timestamp};
 use host::tls::{TlsError, TlsOptions};
@@ -21,6 +22,13 @@ pub const BEST: &str = "best";
 /// The default of `min_success`: a playbook must be more likely to succeed than to fail.
 pub const DEFAULT_MIN_SUCCESS: f64 = 0.5;
 
+/// The default of `automatic_runs_per_hour`, which leaves room for manual runs, and keeps recent
+/// ones long enough to be undone.
+pub const DEFAULT_AUTOMATIC_RUNS: usize = 64;
+
+/// Automatic runs are counted among the stored ones, so those of an hour must all fit.
+const MAX_AUTOMATIC_RUNS: usize = MAX_RUNS;
+
 /// The reason why a response configuration is refused.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -36,6 +44,8 @@ pub enum Error {
     Tls { host: String, error: TlsError },
     #[error("`console` must be a URL such as https://watchfire.example.net")]
     ConsoleUrl,
+    #[error("`automatic_runs_per_hour` must be from 1 to {MAX_AUTOMATIC_RUNS}")]
+    RunLimit,
     #[error("invalid severity {0:?}: use medium, high or critical")]
     Severity(String),
     #[error("unknown finding class {name:?}: use {known}")]
@@ -77,6 +87,9 @@ pub struct ResponseConfig {
     /// Unlisted ones are medium.
     pub criticality: BTreeMap<Criticality, Vec<ProtectedEntry>>,
     pub automatic: Vec<AutomaticRule>,
+    /// The limit on automatic runs. The default is [`DEFAULT_AUTOMATIC_RUNS`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub automatic_runs_per_hour: Option<usize>,
     /// The shell steps that treat any text as data, and so take it without approval.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub safe_for_text: Vec<StepName>,
@@ -178,6 +191,9 @@ impl ResponseConfig {
         if !config.console.iter().all(is_url) {
             return Err(Error::ConsoleUrl);
         }
+        if !(1..=MAX_AUTOMATIC_RUNS).contains(&config.automatic_run_limit()) {
+            return Err(Error::RunLimit);
+        }
         for rule in &config.automatic {
             rule.severity()?;
             rule.check_min_success()?;
@@ -233,6 +249,7 @@ impl ResponseConfig {
         let settings = [
             ("[[safe_for_text]]", !self.safe_for_text.is_empty()),
             ("[site.programs]", !self.site.programs.is_empty()),
+            ("`automatic_runs_per_hour`", self.automatic_runs_per_hour.is_some()),
         ];
         settings.into_iter().find_map(|(name, is_used)| is_used.then_some(name))
     }
@@ -243,6 +260,10 @@ impl ResponseConfig {
 
     pub(crate) fn incident_rules(&self) -> Vec<&AutomaticRule> {
         self.automatic.iter().filter(|rule| rule.is_on_incidents()).collect()
+    }
+
+    pub(crate) fn automatic_run_limit(&self) -> usize {
+        self.automatic_runs_per_hour.unwrap_or(DEFAULT_AUTOMATIC_RUNS)
     }
 
     /// Returns the rules whose runs need no approval.
