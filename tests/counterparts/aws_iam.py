@@ -23,16 +23,17 @@ def run(cluster: Cluster) -> None:
     iam = boto3.client("iam", "us-east-1", endpoint_url=endpoint,
                        aws_access_key_id="id", aws_secret_access_key="key")
 
-    for name in ("jmerckle", "responder", "backup"):
+    for name in ("jmerckle", "responder", "backup", "reader"):
         iam.create_user(UserName=name)
     iam.create_role(RoleName="deploy", Path="/ci/", AssumeRolePolicyDocument="{}")
     own_key = iam.create_access_key(UserName="responder")["AccessKey"]
+    # The integration must prefer its own key to that of the node, which may read a bucket.
+    node_key = iam.create_access_key(UserName="reader")["AccessKey"]
     cluster.env |= {
-        "AWS_ACCESS_KEY_ID": own_key["AccessKeyId"],
-        "AWS_SECRET_ACCESS_KEY": own_key["SecretAccessKey"],
+        "AWS_ACCESS_KEY_ID": node_key["AccessKeyId"],
+        "AWS_SECRET_ACCESS_KEY": node_key["SecretAccessKey"],
         "AWS_CONFIG_FILE": os.devnull,
         "AWS_SHARED_CREDENTIALS_FILE": os.devnull,
-        "AWS_EC2_METADATA_DISABLED": "true",
     }
 
     cluster.start()
@@ -40,7 +41,11 @@ def run(cluster: Cluster) -> None:
     set_up_responses(cluster, f"""
         site.safety.accounts = ["{iam.get_user(UserName='backup')['User']['UserId']}"]
         site.categories.iam = ["iam"]
-        site.actuators.iam = {{ type = "aws_iam", endpoint = "{endpoint}" }}
+        [site.actuators.iam]
+        type = "aws_iam"
+        endpoint = "{endpoint}"
+        credentials.access_key_id = "{own_key['AccessKeyId']}"
+        credentials.secret_access_key = "{own_key['SecretAccessKey']}"
     """)
 
     check_user_of_finding(cluster, iam)

@@ -122,6 +122,7 @@ class Cluster:
         self.spare_ports = [spare + n + offset for n in range(4) for offset in (0, 500)]
         self.env = {name: value for name, value in os.environ.items() if not name.startswith("AWS_")}
         self.env |= {"XDG_STATE_HOME": directory, "AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "key"}
+        self.env["AWS_EC2_METADATA_DISABLED"] = "true"
 
     def spawn(self, *command, **options):
         with open(self.dir / "programs.log", "a") as log:

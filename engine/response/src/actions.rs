@@ -36,6 +36,7 @@ mod task;
 mod tests;
 pub mod traffic;
 
+pub use aws_cli::AwsCredentials;
 pub use execution::{ActionExecution, ExecutionMode, ExecutionStep};
 pub use host::{ExecutionHost, SshLogin, shell_quote};
 pub use identity::disables_account;
@@ -45,6 +46,7 @@ pub use site::{Actuator, SiteConfig, SiteConfigError};
 pub use task::ActuatorTask;
 
 use crate::action_request::ActionKey;
+use crate::document::Secret;
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -56,8 +58,8 @@ const MAX_ERROR_BYTES: usize = 400;
 /// is set if the request modifies the target system.
 #[derive(Clone, PartialEq, Eq)]
 pub enum IoRequest {
-    /// Runs a local program without a shell.
-    Program { argv: Vec<String>, input: String, mutates: bool },
+    /// Runs a local program without a shell. `env` is added to the node's environment.
+    Program { argv: Vec<String>, env: Vec<(&'static str, Secret)>, input: String, mutates: bool },
     /// Sends an HTTP request without following redirects.
     Http {
         method: String,

@@ -17,12 +17,13 @@ mod tags;
 
 pub(super) use instance::is_id;
 
+use super::aws_cli::AwsCli;
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
 use super::replay::into_progress;
 use super::task::{ActuatorDriver, Attempt, NO_TIMED_CHANGES, Operation, PlanResult, UndoAttempt};
 use super::traffic::Traffic;
-use super::{AppliedEffect, IoReply, Progress, UndoToken};
+use super::{AppliedEffect, AwsCredentials, IoReply, Progress, UndoToken};
 use crate::action_request::ActionKey;
 use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy, format_net};
 use ipnet::IpNet;
@@ -44,6 +45,9 @@ pub struct Aws {
     /// Overrides the region's EC2 API URL.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,
+    /// Without these, the CLI finds its credentials itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub credentials: Option<AwsCredentials>,
     /// ID of the security group that replaces all others on a quarantined instance.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quarantine_group: Option<String>,
@@ -60,6 +64,7 @@ impl Default for Aws {
             program: vec!["aws".into()],
             region: String::new(),
             endpoint: None,
+            credentials: None,
             quarantine_group: None,
             network_acl: None,
             // A VPC's default ACL allows everything with rule 100.
@@ -170,6 +175,11 @@ impl Operation for VpcOperation {
 }
 
 impl Aws {
+    fn cli(&self) -> AwsCli<'_> {
+        let Self { program, region, endpoint, credentials, .. } = self;
+        AwsCli { program, region, endpoint: endpoint.as_deref(), credentials: credentials.as_ref() }
+    }
+
     /// Applies a change completely or not at all, and returns the ID of the instance or ACL. On a
     /// retry, the change may already be partly applied.
     fn apply(

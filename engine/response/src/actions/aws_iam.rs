@@ -13,7 +13,7 @@ use super::identity::{self, Disable, rest};
 use super::openc2::{OpenC2Command, OpenC2Target};
 use super::replay::{Interrupt, Replay};
 use super::task::{ActuatorDriver, PlanResult};
-use super::{IoReply, IoRequest};
+use super::{AwsCredentials, IoReply};
 use crate::safety::{PrincipalArn, PrincipalKind};
 use access_key::AccessKeys;
 use deny_policy::{DenyPolicy, Scope};
@@ -32,11 +32,19 @@ pub struct AwsIam {
     /// Overrides the URL of the IAM and STS APIs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,
+    /// Without these, the CLI finds its credentials itself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub credentials: Option<AwsCredentials>,
 }
 
 impl Default for AwsIam {
     fn default() -> Self {
-        Self { program: vec!["aws".into()], region: "us-east-1".into(), endpoint: None }
+        Self {
+            program: vec!["aws".into()],
+            region: "us-east-1".into(),
+            endpoint: None,
+            credentials: None,
+        }
     }
 }
 
@@ -153,9 +161,8 @@ impl AwsIam {
 
     /// Fails if one of `names` is the ARN of the principal that the CLI signs in with.
     fn check_not_caller(&self, replay: &mut Replay<'_>, names: &[String]) -> Result<(), Interrupt> {
-        let argv = self.cli().argv("sts", "get-caller-identity", &json!({}));
         let reply =
-            replay.send(&IoRequest::Program { argv, input: String::new(), mutates: false })?;
+            replay.send(&self.cli().request("sts", "get-caller-identity", &json!({}), false))?;
         let arn = rest::required_text(&rest::parse(&reply)?, "Arn")?;
 
         match PrincipalArn::parse(&arn) {
@@ -173,9 +180,7 @@ impl AwsIam {
         operation: &str,
         params: &Value,
     ) -> Result<Option<Value>, Interrupt> {
-        let argv = self.cli().argv("iam", operation, params);
-        let reply =
-            replay.send(&IoRequest::Program { argv, input: String::new(), mutates: false })?;
+        let reply = replay.send(&self.cli().request("iam", operation, params, false))?;
         match rest::parse(&reply) {
             Err(reason) if error_code(&reason) == Some("NoSuchEntity") => Ok(None),
             response => Ok(Some(response?)),
@@ -189,9 +194,7 @@ impl AwsIam {
         operation: &str,
         params: &Value,
     ) -> Result<IoReply, Interrupt> {
-        let argv = self.cli().argv("iam", operation, params);
-        let reply =
-            replay.send(&IoRequest::Program { argv, input: String::new(), mutates: true })?;
+        let reply = replay.send(&self.cli().request("iam", operation, params, true))?;
         match reply.error() {
             Some(reason) if is_final(&reason) => Err(reason.into()),
             _ => Ok(reply),
@@ -199,6 +202,11 @@ impl AwsIam {
     }
 
     fn cli(&self) -> AwsCli<'_> {
-        AwsCli { program: &self.program, region: &self.region, endpoint: self.endpoint.as_deref() }
+        AwsCli {
+            program: &self.program,
+            region: &self.region,
+            endpoint: self.endpoint.as_deref(),
+            credentials: self.credentials.as_ref(),
+        }
     }
 }

@@ -103,7 +103,7 @@ impl ExecutionHost {
     /// execute. `mutates` says whether the program changes anything.
     pub fn run(&self, argv: Vec<String>, input: String, mutates: bool) -> IoRequest {
         match self {
-            Self::Here => IoRequest::Program { argv, input, mutates },
+            Self::Here => IoRequest::Program { argv, env: Vec::new(), input, mutates },
             Self::Ssh(login) => {
                 IoRequest::Ssh { login: login.clone(), line: shell_join(&argv), input, mutates }
             }

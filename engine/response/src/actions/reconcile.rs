@@ -74,7 +74,12 @@ mod tests {
 
     impl Reconciler<(), ()> for Contended {
         fn read_request(&self) -> IoRequest {
-            IoRequest::Program { argv: Vec::new(), input: String::new(), mutates: false }
+            IoRequest::Program {
+                argv: Vec::new(),
+                env: Vec::new(),
+                input: String::new(),
+                mutates: false,
+            }
         }
 
         fn read(&self, _: &IoReply) -> Result<(), String> {
@@ -86,7 +91,12 @@ mod tests {
         }
 
         fn change(&self, (): &()) -> Result<IoRequest, String> {
-            Ok(IoRequest::Program { argv: Vec::new(), input: String::new(), mutates: true })
+            Ok(IoRequest::Program {
+                argv: Vec::new(),
+                env: Vec::new(),
+                input: String::new(),
+                mutates: true,
+            })
         }
 
         fn has_conflict(&self, (): &(), (): &()) -> bool {

@@ -78,7 +78,7 @@ impl ShellCommand {
         match &self.host {
             ExecutionHost::Here => {
                 let argv = ["bash", "-c", &self.text].map(String::from).into();
-                IoRequest::Program { argv, input, mutates }
+                IoRequest::Program { argv, env: Vec::new(), input, mutates }
             }
             ExecutionHost::Ssh(login) => {
                 IoRequest::Ssh { login: login.clone(), line: self.text.clone(), input, mutates }

@@ -246,7 +246,13 @@ impl ResponseConfig {
 
     /// Returns a setting that release 0.3.0 would reject, if there is one.
     pub(crate) fn newest_setting(&self) -> Option<&'static str> {
+        let has_credentials = |actuator: &Actuator| match actuator {
+            Actuator::Aws(aws) => aws.credentials.is_some(),
+            Actuator::AwsIam(iam) => iam.credentials.is_some(),
+            _ => false,
+        };
         let settings = [
+            ("`credentials`", self.site.actuators.values().any(has_credentials)),
             ("[[safe_for_text]]", !self.safe_for_text.is_empty()),
             ("[site.programs]", !self.site.programs.is_empty()),
             ("`automatic_runs_per_hour`", self.automatic_runs_per_hour.is_some()),

@@ -5,9 +5,9 @@
 
 use super::Aws;
 use crate::action_request::ActionKey;
-use crate::actions::aws_cli::{AwsCli, is_final};
+use crate::actions::aws_cli::is_final;
 use crate::actions::replay::Interrupt;
-use crate::actions::{IoReply, IoRequest};
+use crate::actions::{ExecutionHost, IoReply, IoRequest};
 use serde_json::{Value, json};
 
 /// Changes after which another party is assumed to be reverting them. One interface needs three.
@@ -53,15 +53,12 @@ impl<'a> Ec2Session<'a> {
     }
 
     /// Takes the recorded reply to a program, or interrupts the replay to have the program run.
-    fn run(&mut self, argv: Vec<String>, mutates: bool) -> Result<&'a IoReply, Interrupt> {
-        let request = IoRequest::Program { argv, input: String::new(), mutates };
+    fn run(&mut self, request: IoRequest) -> Result<&'a IoReply, Interrupt> {
         self.replies.split_off_first().ok_or_else(|| Interrupt::Request(request.into()))
     }
 
     fn call(&mut self, call: &Ec2Call, mutates: bool) -> Result<&'a IoReply, Interrupt> {
-        let Aws { program, region, endpoint, .. } = self.aws;
-        let cli = AwsCli { program, region, endpoint: endpoint.as_deref() };
-        self.run(cli.argv("ec2", call.operation, &call.params), mutates)
+        self.run(self.aws.cli().request("ec2", call.operation, &call.params, mutates))
     }
 
     /// Runs a describe operation, which changes nothing, and returns the resources that it lists.
@@ -115,7 +112,8 @@ impl<'a> Ec2Session<'a> {
         match (reply.error(), pause_secs) {
             (Some(reason), _) if is_final(&reason) => Err(reason.into()),
             (_, Some(pause)) => {
-                self.run(vec!["sleep".into(), pause.into()], false)?;
+                let argv = vec!["sleep".into(), pause.into()];
+                self.run(ExecutionHost::Here.run(argv, String::new(), false))?;
                 Ok(())
             }
             (reason, None) => {

@@ -11,6 +11,7 @@ use host::tls::TlsOptions;
 use pipeline::adapters::documents::{DocumentStore, RESPONSE_CONFIG};
 use platform::task::{spawn_blocking, spawn_waiting};
 use response::actions::{IoReply, IoRequest};
+use response::document::Secret;
 use std::io::{ErrorKind, Read, Write as _};
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -80,8 +81,8 @@ impl ResponseIo for HostExecutor {
 /// effect, and `Lost` if it may have had one.
 pub fn perform(request: &IoRequest, tls: TlsOptions) -> IoReply {
     match request {
-        IoRequest::Program { argv, input, .. } => run_program(argv, input),
-        IoRequest::Ssh { login, line, input, .. } => run_program(&login.argv(line), input),
+        IoRequest::Program { argv, env, input, .. } => run_program(argv, env, input),
+        IoRequest::Ssh { login, line, input, .. } => run_program(&login.argv(line), &[], input),
         IoRequest::Http { method, url, headers, body, .. } => {
             send_http(method, url, headers, body, tls, HOST_EGRESS)
         }
@@ -106,11 +107,12 @@ fn private_address_refusal() -> IoReply {
     IoReply::Unsent(format!("this tenant may not reach private addresses; {HOST_ACCESS_ADVICE}"))
 }
 
-fn run_program(argv: &[String], input: &str) -> IoReply {
+fn run_program(argv: &[String], env: &[(&str, Secret)], input: &str) -> IoReply {
     let Some((program, arguments)) = argv.split_first() else {
         return IoReply::Unsent("the action names no program to run".into());
     };
     let mut command = Command::new(program);
+    command.envs(env.iter().map(|(name, value)| (name, &value.0)));
     command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = match command.spawn() {
         Ok(child) => child,
