@@ -6,6 +6,7 @@
 //! A run that needs a person, such as for an approval, waits on a question. A decision is a
 //! recorded answer. An effect is a change that a run has made elsewhere, such as a blocked address.
 
+mod checks;
 mod progress;
 mod run_text;
 
@@ -13,6 +14,7 @@ use crate::options::TimeUnit;
 use crate::prompt::{ClusterArgs, Output, emit, print, print_json};
 use admin::CommitOutcome;
 use anyhow::{Context, Result};
+use checks::Checks;
 use clap::{Args, Subcommand};
 use formatting::visible;
 use response_service::message::{
@@ -22,6 +24,10 @@ use run_text::{format_outcome, format_run, format_run_details, format_undo};
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::PathBuf;
+use std::time::Duration;
+
+/// The time for which `setup` waits for the checks of the integrations.
+const SETUP_WAIT: Duration = Duration::from_secs(15);
 
 const AFTER_HELP: &str = "\
 Integrations and guardrails are defined in a file that `setup` distributes to all nodes. No actions
@@ -54,6 +60,8 @@ const EXAMPLE: &str = include_str!("../../content/playbooks/response.toml");
 pub enum RespondCommand {
     /// Configure response integrations and guardrails for all nodes
     Setup(SetupArgs),
+    /// Check the credentials and rights of the integrations, without changing anything
+    Check(ClusterArgs),
     /// Recommend playbooks for a finding, with reasons
     Propose {
         /// Finding ID
@@ -161,6 +169,7 @@ pub fn parse_variable(text: &str) -> Result<(String, String), String> {
 pub async fn run(command: &RespondCommand) -> Result<()> {
     match command {
         RespondCommand::Setup(args) => setup(args).await,
+        RespondCommand::Check(common) => checks::check(common).await,
         RespondCommand::Propose { finding, common } => propose(finding, common).await,
         RespondCommand::Queue { hours, common } => queue(*hours, common).await,
         RespondCommand::Plan(args) => plan(args).await,
@@ -187,9 +196,17 @@ async fn setup(args: &SetupArgs) -> Result<()> {
     };
     let name = || file.display().to_string();
     let text = std::fs::read(file).with_context(name)?;
-    args.common.open()?.configure_responses(&text).await.with_context(name)?;
-    emit(args.common.output, &json!({ "set": file }), || {
-        "response configuration saved for all nodes".to_owned()
+    let cluster = args.common.open()?;
+    cluster.configure_responses(&text).await.with_context(name)?;
+
+    // The configuration is saved, so the command succeeds whatever becomes of the checks.
+    let checks = Checks::run(&cluster, SETUP_WAIT).await.unwrap_or_else(|error| {
+        eprintln!("warning: cannot check the integrations: {error}");
+        Checks::default()
+    });
+    emit(args.common.output, &json!({ "set": file, "problems": checks.problems }), || {
+        let saved = "response configuration saved for all nodes".to_owned();
+        [vec![saved], checks.lines()].concat().join("\n")
     })
 }
 

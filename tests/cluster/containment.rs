@@ -162,8 +162,8 @@ fn throttled_undo_yields_to_a_later_run() {
 
     assert_shows(&cluster, &second, "was already disabled");
     assert!(provider.state().is_disabled);
-    // The second run's change is throttled too, so it is still in flight when the undo resumes.
-    assert_shows(&cluster, &first, &format!("run {second} is disabling an account"));
+    // Both runs resume when the throttling ends, so the second may or may not have finished.
+    assert_shows(&cluster, &first, &format!("undo failed on people: run {second} "));
 }
 
 /// Contains the account while a delayed request enables it, and checks that it ends up disabled.
@@ -353,4 +353,27 @@ fn node_without_the_current_policy_does_not_act_on_the_previous_one() {
     assert_eq!([0, 1, 2].map(accepts), [true, true, false]);
     sleep(Duration::from_secs(3));
     assert!(!provider.state().is_disabled);
+}
+
+#[test]
+fn unusable_integration_is_reported_before_it_is_needed() {
+    let cluster = start_cluster();
+    for (vendor, missing_right) in
+        [(Vendor::Entra, "lacks User.EnableDisableAccount.All"), (Vendor::Okta, "suspend users")]
+    {
+        let provider = connect(&cluster, vendor, &[]);
+        assert_eq!(cluster.run("respond check").trim(), "people: ready");
+
+        provider.state().is_read_only = true;
+        let setup = cluster.run("respond setup response.toml");
+        assert!(setup.contains(missing_right), "{setup}");
+        assert!(cluster.run("cluster status").contains(missing_right));
+
+        provider.state().has_expired_secret = true;
+        let check = try_run(cluster.dir(), &["respond", "check"]);
+        assert!(check.is_err(), "{check:?}");
+        let status = cluster.run("cluster status");
+        assert!(status.contains("integration people failed its check"), "{status}");
+        assert!(!status.contains("top&secret") && !provider.state().is_disabled, "{status}");
+    }
 }

@@ -1,7 +1,7 @@
 //! Tests of the health endpoints, latency histograms, log level and model switch of a cluster.
 
 use crate::support::cluster::Cluster;
-use crate::support::command::{output, run, text};
+use crate::support::command::{run, text};
 use crate::support::conn::{Conn, HEADER};
 use crate::support::http::{http_request, metrics, value};
 use crate::support::mock::MockService;
@@ -117,14 +117,7 @@ fn health_lists_failing_dependencies() {
     cluster.set_up_responses(&format!(
         "[site.actuators.bans]\n{bans}[site.categories]\nfirewall = ['bans']\n"
     ));
-    wait_for_dependency(&cluster, "actuator", "bans", "unknown");
-    std::fs::write(cluster.dir().join("block.json"), cluster.run("playbook sample block-address"))
-        .unwrap();
-    cluster.run("playbook publish block.json");
-    assert!(run(cluster.dir(), &["playbook", "activate", "block address", "1"]).status.success());
-    cluster.settle();
-    let block = ["respond", "run", "block address", "--set=address=198.51.100.7", "--output=json"];
-    output(cluster.dir(), &block);
+    // The check of the new integration is its first call.
     wait_for_dependency(&cluster, "actuator", "bans", "down");
 }
 

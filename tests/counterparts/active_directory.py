@@ -105,6 +105,16 @@ def run(cluster: Cluster) -> None:
     }.items():
         set_up_responses(cluster, wrong_config)
         disable(cluster, "rick@c137.local", reason)
+    check_rights(cluster, domain)
+
+
+def check_rights(cluster: Cluster, domain: Domain) -> None:
+    """The integration signs in as `reader`, who at first may change nobody."""
+    checked = cluster.try_run("respond", "check")
+    assert checked.returncode == 1 and "administrators cannot be disabled" in checked.stdout, checked
+
+    domain.tool("group", "addmembers", "Domain Admins", "reader")
+    assert "corp: ready" in cluster.run("respond", "check")
 
 
 def disable(cluster: Cluster, account: str, expected: str) -> str:

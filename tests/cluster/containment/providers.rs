@@ -6,6 +6,8 @@
 
 use crate::os::TcpStream;
 use crate::support::mock::MockService;
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use platform::clock::wall;
 use serde_json::{Value, json};
 use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
@@ -40,6 +42,8 @@ pub struct State {
     pub enabling_secs: Option<i64>,
     /// Whether the next lookup of the user returns the opposite state, as an old replica would.
     pub has_stale_replica: bool,
+    /// Whether the credentials may only read users.
+    pub is_read_only: bool,
     /// The methods whose next request gets the status 503.
     pub unavailable_for: Vec<&'static str>,
     enabled_at: Option<i64>,
@@ -101,7 +105,8 @@ impl State {
         if request.path == "/corp/oauth2/v2.0/token" {
             return self.issue_token(request);
         }
-        let expiry = request.authorization.strip_prefix("Bearer ");
+        let token = request.authorization.strip_prefix("Bearer ");
+        let expiry = token.and_then(|token| token.split('.').next());
         if expiry.and_then(|expiry| expiry.parse().ok()) < Some(wall().secs()) {
             self.expired_tokens += 1;
             return error(401, "InvalidAuthenticationToken");
@@ -113,6 +118,7 @@ impl State {
         }
 
         match request.route("/v1.0/users/")[..] {
+            ["GET", ""] => Response::new(200, json!({ "value": [{ "id": ID }] })),
             ["GET", ID | LOGIN] => Response::new(200, self.entra_user(&request.query)),
             ["PATCH", ID | LOGIN] => {
                 let body: Value = serde_json::from_str(&request.body).unwrap();
@@ -129,7 +135,7 @@ impl State {
         }
     }
 
-    /// Issues a token that consists of its expiry time.
+    /// Issues a token that consists of its expiry time and its claims.
     fn issue_token(&self, request: &Request) -> Response {
         let form: Vec<&str> = request.body.split('&').collect();
         let required =
@@ -140,7 +146,18 @@ impl State {
             return Response::new(401, json!({ "error": "invalid_client" }));
         }
 
-        let token = (wall().secs() + TOKEN_LIFETIME_SECS).to_string();
+        let claims = if self.is_read_only {
+            json!({ "roles": ["User.Read.All"] })
+        } else {
+            let roles =
+                ["User.Read.All", "User.EnableDisableAccount.All", "User.RevokeSessions.All"];
+            json!({
+                "roles": roles,
+                "wids": ["7be44c8a-adaf-4e2a-84d6-ab2649e08a13"],
+            })
+        };
+        let claims = URL_SAFE_NO_PAD.encode(claims.to_string());
+        let token = format!("{}.{claims}.signature", wall().secs() + TOKEN_LIFETIME_SECS);
         Response::new(200, json!({ "token_type": "Bearer", "access_token": token }))
     }
 
@@ -174,6 +191,10 @@ impl State {
         }
 
         match request.route("/api/v1/users/")[..] {
+            ["GET", "00u1", "roles"] => {
+                let role = if self.is_read_only { "READ_ONLY_ADMIN" } else { "ORG_ADMIN" };
+                Response::new(200, json!([{ "type": role }]))
+            }
             ["GET", "me" | "owner"] => {
                 let profile = json!({ "login": "owner@corp.example" });
                 Response::new(200, json!({ "id": "00u1", "status": "ACTIVE", "profile": profile }))

@@ -13,6 +13,7 @@
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
 use super::reconcile::{Reconciler, reconcile};
+use super::replay::{Interrupt, Replay};
 use super::task::{ActuatorDriver, Attempt, Operation, PlanResult, UndoAttempt};
 use super::{AppliedEffect, ExecutionHost, IoReply, IoRequest, Progress, UndoToken};
 use crate::action_request::ActionKey;
@@ -45,6 +46,16 @@ impl Default for Accounts {
 impl ActuatorDriver for Accounts {
     fn endpoint(&self) -> Option<Endpoint<'_>> {
         self.place.endpoint()
+    }
+
+    fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
+        let argv = self.program.iter().cloned().chain(["sh", "-c", "id -u"].map(String::from));
+        let reply = replay.send(&self.place.run(argv.collect(), String::new(), false))?;
+
+        let user =
+            reply.output().map_err(|reason| format!("cannot run a shell there: {reason}"))?;
+        let problem = "the shell does not run as root: set `program = [\"sudo\", \"-n\"]`";
+        Ok(Vec::from_iter((user.trim() != "0").then(|| problem.to_owned())))
     }
 
     /// Accepts only the denial of an account. The duration is ignored, because locks do not expire.

@@ -22,6 +22,12 @@ const PRINCIPAL_NAME: &str = "userPrincipalName";
 const SID: &str = "objectSid";
 const ATTRIBUTES: &[&str] = &[FLAGS, LOGON_NAME, PRINCIPAL_NAME, SID, "mail", "proxyAddresses"];
 
+/// The attribute that lists those which the signed-in account may write.
+const WRITABLE_ATTRIBUTES: &str = "allowedAttributesEffective";
+
+/// The last part of the SID of a domain's built-in administrator.
+const ADMINISTRATOR_RID: u32 = 500;
+
 // The flags in `userAccountControl`.
 const DISABLED: i32 = 0x2;
 const DOMAIN_TRUST: i32 = 0x800;
@@ -59,6 +65,30 @@ impl ActuatorDriver for ActiveDirectory {
 
     fn endpoint(&self) -> Option<Endpoint<'_>> {
         Some(Endpoint::Url(&self.url))
+    }
+
+    fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
+        // The built-in administrator has the access list that the domain copies from AdminSDHolder
+        // to all privileged accounts.
+        let own_sid = self.find(replay, &self.user)?.id;
+        let domain_sid = own_sid.rsplit_once('-').map_or("", |(domain, _)| domain);
+        let administrator = self.search(replay, &format!("{domain_sid}-{ADMINISTRATOR_RID}"))?;
+
+        let reply = replay.send(&self.request(LdapOperation::Search {
+            base: administrator.dn,
+            filter: "(objectClass=user)".into(),
+            attributes: &[WRITABLE_ATTRIBUTES],
+        }))?;
+        let IoReply::Ldap(entries) = &reply else { return Err(unreadable(FLAGS).into()) };
+
+        let mut writable = entries.iter().flat_map(|entry| entry.texts(WRITABLE_ATTRIBUTES));
+        let problem = format!(
+            "administrators cannot be disabled: allow {} to write {FLAGS} on the AdminSDHolder \
+             object, and on all other accounts that it should contain",
+            self.user
+        );
+        let may_disable = writable.any(|name| name.eq_ignore_ascii_case(FLAGS));
+        Ok(Vec::from_iter((!may_disable).then_some(problem)))
     }
 
     fn plan(&self, command: &OpenC2Command, _: u32) -> PlanResult {

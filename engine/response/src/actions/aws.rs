@@ -12,6 +12,7 @@
 mod acl;
 mod instance;
 mod quarantine;
+mod rights;
 mod session;
 mod tags;
 
@@ -20,7 +21,7 @@ pub(super) use instance::is_id;
 use super::aws_cli::AwsCli;
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
-use super::replay::into_progress;
+use super::replay::{Interrupt, Replay, into_progress};
 use super::task::{ActuatorDriver, Attempt, NO_TIMED_CHANGES, Operation, PlanResult, UndoAttempt};
 use super::traffic::Traffic;
 use super::{AppliedEffect, AwsCredentials, IoReply, Progress, UndoToken};
@@ -105,6 +106,10 @@ impl ActuatorDriver for Aws {
 
     fn endpoint(&self) -> Option<Endpoint<'_>> {
         self.endpoint.as_deref().map(Endpoint::Url)
+    }
+
+    fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
+        rights::missing(self, replay)
     }
 
     /// An error completes the sentence "integration NAME cannot …".

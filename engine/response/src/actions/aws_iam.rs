@@ -21,6 +21,21 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
+/// The IAM actions that the operations and their undos call.
+const PERMISSIONS: [&str; 11] = [
+    "GetUser",
+    "GetRole",
+    "GetUserPolicy",
+    "PutUserPolicy",
+    "DeleteUserPolicy",
+    "GetRolePolicy",
+    "PutRolePolicy",
+    "DeleteRolePolicy",
+    "GetAccessKeyLastUsed",
+    "ListAccessKeys",
+    "UpdateAccessKey",
+];
+
 /// The IAM service of the AWS account that the CLI's credentials belong to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -58,6 +73,33 @@ impl ActuatorDriver for AwsIam {
 
     fn endpoint(&self) -> Option<Endpoint<'_>> {
         self.endpoint.as_deref().map(Endpoint::Url)
+    }
+
+    fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
+        let caller = self.caller(replay)?;
+        let Some(arn) = PrincipalArn::parse(&caller) else { return Ok(Vec::new()) };
+        // The ARN of a session lacks the path of its role.
+        let principal = self
+            .read_principal(replay, arn.kind, arn.name)
+            .map_err(|interrupt| interrupt.context(&format!("{caller} cannot read IAM")))?;
+        let source = principal.map_or(caller.clone(), |principal| principal.arn);
+
+        let actions = PERMISSIONS.map(|name| format!("iam:{name}"));
+        let params = json!({ "PolicySourceArn": source, "ActionNames": actions });
+        let context =
+            format!("cannot check the rights of {caller}; allow iam:SimulatePrincipalPolicy");
+        let simulation = self
+            .read(replay, "simulate-principal-policy", &params)
+            .map_err(|interrupt| interrupt.context(&context))?
+            .unwrap_or_default();
+
+        let results = simulation["EvaluationResults"].as_array().into_iter().flatten();
+        let denied: Vec<&str> = results
+            .filter(|result| result["EvalDecision"] != "allowed")
+            .filter_map(|result| result["EvalActionName"].as_str())
+            .collect();
+        let problem = format!("{caller} lacks {} on some or all principals", denied.join(", "));
+        Ok(Vec::from_iter((!denied.is_empty()).then_some(problem)))
     }
 
     fn plan(&self, command: &OpenC2Command, _: u32) -> PlanResult {
@@ -159,13 +201,16 @@ impl AwsIam {
         }))
     }
 
-    /// Fails if one of `names` is the ARN of the principal that the CLI signs in with.
-    fn check_not_caller(&self, replay: &mut Replay<'_>, names: &[String]) -> Result<(), Interrupt> {
+    /// Returns the ARN that the CLI signs in with.
+    fn caller(&self, replay: &mut Replay<'_>) -> Result<String, Interrupt> {
         let reply =
             replay.send(&self.cli().request("sts", "get-caller-identity", &json!({}), false))?;
-        let arn = rest::required_text(&rest::parse(&reply)?, "Arn")?;
+        Ok(rest::required_text(&rest::parse(&reply)?, "Arn")?)
+    }
 
-        match PrincipalArn::parse(&arn) {
+    /// Fails if one of `names` is the ARN of the principal that the CLI signs in with.
+    fn check_not_caller(&self, replay: &mut Replay<'_>, names: &[String]) -> Result<(), Interrupt> {
+        match PrincipalArn::parse(&self.caller(replay)?) {
             Some(caller) if names.iter().any(|name| caller.is_same_as(name)) => {
                 Err(identity::own_account_refusal(caller.name))
             }

@@ -14,6 +14,7 @@
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
 use super::reconcile::{Reconciler, reconcile};
+use super::replay::{Interrupt, Replay};
 use super::task::{ALREADY_EXPIRED, ActuatorDriver, Attempt, Operation, PlanResult, UndoAttempt};
 use super::traffic::Traffic;
 use super::{AppliedEffect, IoReply, IoRequest, Progress, UndoToken};
@@ -44,6 +45,12 @@ pub struct Crowdsec {
 impl ActuatorDriver for Crowdsec {
     fn endpoint(&self) -> Option<Endpoint<'_>> {
         Some(Endpoint::Url(&self.url))
+    }
+
+    fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
+        // A machine that can sign in has all the rights that Watchfire needs.
+        replay.send(&self.login())?.output().map_err(|reason| self.login_failure(&reason))?;
+        Ok(Vec::new())
     }
 
     fn plan(&self, command: &OpenC2Command, seconds: u32) -> PlanResult {
@@ -176,6 +183,15 @@ impl Crowdsec {
         })
     }
 
+    fn login(&self) -> IoRequest {
+        let credentials = json!({ "machine_id": self.machine, "password": self.password.0 });
+        self.request("POST", "watchers/login", None, Some(&credentials), false)
+    }
+
+    fn login_failure(&self, reason: &str) -> String {
+        format!("CrowdSec login as {} failed: {reason}", self.machine)
+    }
+
     /// Logs in, then calls `then` with the token and the remaining replies.
     fn with_token<T>(
         &self,
@@ -183,13 +199,10 @@ impl Crowdsec {
         then: impl FnOnce(&str, &[IoReply]) -> Progress<T>,
     ) -> Progress<T> {
         let Some((first, rest)) = replies.split_first() else {
-            let credentials = json!({ "machine_id": self.machine, "password": self.password.0 });
-            let login = self.request("POST", "watchers/login", None, Some(&credentials), false);
-            return Progress::Request(login);
+            return Progress::Request(self.login());
         };
         if let Some(reason) = first.error() {
-            let machine = &self.machine;
-            return Progress::Failed(format!("CrowdSec login as {machine} failed: {reason}"));
+            return Progress::Failed(self.login_failure(&reason));
         }
 
         let body: Value = serde_json::from_str(first.text()).unwrap_or_default();

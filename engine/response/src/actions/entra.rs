@@ -3,6 +3,8 @@
 //! Each operation signs in as an application, with the OAuth client credentials grant. This file
 //! holds the API calls, and `identity.rs` the operations that make them.
 
+mod rights;
+
 use super::host::Endpoint;
 use super::identity::{self, Account, IdentityService, SessionService, rest};
 use super::openc2::OpenC2Command;
@@ -62,6 +64,15 @@ impl ActuatorDriver for Entra {
 
     fn endpoint(&self) -> Option<Endpoint<'_>> {
         Some(Endpoint::Url(&self.url))
+    }
+
+    fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
+        let token = self.sign_in(replay)?;
+        let url = format!("{}/v1.0/users?$top=1&$select=id", self.url.trim_end_matches('/'));
+        self.call(replay, "GET", &url, None)?
+            .output()
+            .map_err(|reason| format!("cannot read users; grant User.Read.All: {reason}"))?;
+        Ok(rights::missing(&token))
     }
 
     fn plan(&self, command: &OpenC2Command, _: u32) -> PlanResult {

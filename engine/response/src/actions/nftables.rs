@@ -22,6 +22,7 @@ mod tests;
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};
 use super::reconcile::{Reconciler, reconcile};
+use super::replay::{Interrupt, Replay};
 use super::task::{ALREADY_EXPIRED, ActuatorDriver, Attempt, Operation, PlanResult, UndoAttempt};
 use super::traffic::{FirewallRule, FirewallVerdict};
 use super::{AppliedEffect, ExecutionHost, IoReply, IoRequest, Progress, UndoToken};
@@ -55,6 +56,14 @@ impl ActuatorDriver for Nftables {
 
     fn endpoint(&self) -> Option<Endpoint<'_>> {
         self.place.endpoint()
+    }
+
+    fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
+        // Reading the table needs the same privilege as changing it.
+        table::read_objects(&replay.send(&self.list())?).map_err(|reason| {
+            format!("cannot read the firewall; check `program` and `place`: {reason}")
+        })?;
+        Ok(Vec::new())
     }
 
     fn plan(&self, command: &OpenC2Command, seconds: u32) -> PlanResult {

@@ -12,6 +12,10 @@ use super::{AccountState, IoReply};
 use crate::document::Secret;
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// The types of administrator roles that can include the right to suspend users.
+const SUSPENDING_ROLES: [&str; 4] = ["SUPER_ADMIN", "ORG_ADMIN", "USER_ADMIN", "CUSTOM"];
 
 /// An Okta organization with an API token for Watchfire.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,6 +39,22 @@ impl ActuatorDriver for Okta {
 
     fn endpoint(&self) -> Option<Endpoint<'_>> {
         Some(Endpoint::Url(&self.url))
+    }
+
+    fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
+        // This also counts as a use of the token, which Okta revokes after 30 idle days.
+        let owner = self.find(replay, "me")?;
+        let reply = self.call(replay, "GET", &format!("{}/roles", self.user_url(&owner.id)?))?;
+        // Not every administrator may list roles, so a refusal says nothing about other rights.
+        let Ok(Value::Array(roles)) = rest::parse(&reply) else { return Ok(Vec::new()) };
+
+        let may_suspend = |role: &Value| SUSPENDING_ROLES.iter().any(|name| role["type"] == *name);
+        let problem = format!(
+            "the token's owner, {}, has no role that may suspend users: make it an organization \
+             or group administrator",
+            owner.name
+        );
+        Ok(Vec::from_iter((!roles.iter().any(may_suspend)).then_some(problem)))
     }
 
     fn plan(&self, command: &OpenC2Command, _: u32) -> PlanResult {

@@ -28,6 +28,14 @@ pub(super) enum Interrupt {
 }
 
 impl Interrupt {
+    /// Puts `context` before the reason of a failure.
+    pub fn context(self, context: &str) -> Self {
+        match self {
+            Self::Failed(reason) => Self::Failed(format!("{context}: {reason}")),
+            other => other,
+        }
+    }
+
     /// Converts a failure to an unknown outcome, for reads that leave the state undetermined.
     pub fn into_unknown(self) -> Self {
         match self {

@@ -2,7 +2,9 @@
 
 use super::host::Endpoint;
 use super::program::Program;
+use super::replay::{Replay, into_progress};
 use super::task::ActuatorDriver;
+use super::{IoReply, Progress};
 use crate::safety::{ProtectedEntry, SafetyPolicy};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -99,6 +101,13 @@ impl SiteConfig {
             }
         }
         Ok(())
+    }
+}
+
+impl Actuator {
+    /// Checks the credentials and rights, and returns the problems. No request changes anything.
+    pub fn probe(&self, replies: &[IoReply]) -> Progress<Vec<String>> {
+        into_progress(self.driver().probe(&mut Replay::new(replies)))
     }
 }
 

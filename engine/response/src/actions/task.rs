@@ -7,6 +7,7 @@
 
 use super::host::Endpoint;
 use super::openc2::OpenC2Command;
+use super::replay::{Interrupt, Replay};
 use super::{AppliedEffect, IoReply, Progress, UndoToken};
 use crate::action_request::ActionKey;
 use crate::safety::{PolicyViolation, SafetyPolicy};
@@ -35,6 +36,10 @@ pub(super) trait ActuatorDriver {
 
     /// Returns the configured remote end, which the safety policy protects from responses.
     fn endpoint(&self) -> Option<Endpoint<'_>>;
+
+    /// Signs in and examines the actuator's rights, without changing anything. Returns what would
+    /// make a response fail, with the remedy.
+    fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt>;
 
     /// Maps a command to an operation. `seconds` has the site's default and limit applied.
     fn plan(&self, command: &OpenC2Command, seconds: u32) -> PlanResult;

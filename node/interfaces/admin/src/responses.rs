@@ -4,7 +4,7 @@
 //! execution of it. A run waits at a *prompt*, also called a question, until a user answers.
 
 use super::client::unexpected;
-use super::{ClusterClient, CommitOutcome, Error};
+use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::RESPONSES_STOPPED_FLAG;
 use host::entropy::secret;
@@ -12,10 +12,14 @@ use model_service::rollout::client::REQUEST_TIMEOUT;
 use pipeline::adapters::documents::RESPONSE_CONFIG;
 use response_service::ResponseService;
 use response_service::message::{
-    AnswerRequest, ComparisonArm, PlaybookOutline, PlaybookPlan, PlaybookProposal, PlaybookRequest,
-    PlaybookResponse, ReplayReport, ReplayRequest, ResponseQueue, RunDetail, RunSummary,
-    StartRunRequest,
+    AnswerRequest, ComparisonArm, IntegrationReport, PlaybookOutline, PlaybookPlan,
+    PlaybookProposal, PlaybookRequest, PlaybookResponse, ReplayReport, ReplayRequest,
+    ResponseQueue, RunDetail, RunSummary, StartRunRequest,
 };
+use std::time::Duration;
+use tokio::time::sleep;
+
+const CHECK_POLL_INTERVAL: Duration = Duration::from_millis(300);
 
 /// These operations fail with [`Error::Declined`] if the run, finding, prompt or active playbook
 /// does not exist, or if the inputs are invalid.
@@ -171,5 +175,43 @@ impl ClusterClient {
     pub async fn configure_responses(&self, text: &[u8]) -> Result<(), Error> {
         let current_version = self.documents().await?.get(RESPONSE_CONFIG).map(|view| view.version);
         self.put_document(RESPONSE_CONFIG, current_version, text).await
+    }
+
+    /// Has every member check the credentials and rights of the integrations. A report is
+    /// incomplete if its check takes longer than `wait`.
+    pub async fn check_integrations(
+        &self,
+        wait: Duration,
+    ) -> Result<NodeResults<IntegrationReport>, Error> {
+        if !self.documents().await?.contains_key(RESPONSE_CONFIG) {
+            return Err(rpc::Error::rejected(response_service::NOT_CONFIGURED).into());
+        }
+        self.broadcast(|node| async move { node.check_integrations(wait).await }).await
+    }
+}
+
+impl NodeClient {
+    async fn check_integrations(&self, wait: Duration) -> Result<IntegrationReport, Error> {
+        self.playbook_request(&PlaybookRequest::CheckIntegrations).await?;
+
+        let mut waited = Duration::ZERO;
+        loop {
+            sleep(CHECK_POLL_INTERVAL).await;
+            waited += CHECK_POLL_INTERVAL;
+            match self.playbook_request(&PlaybookRequest::IntegrationReport).await? {
+                PlaybookResponse::IntegrationReport(report)
+                    if report.is_complete || waited >= wait =>
+                {
+                    return Ok(report);
+                }
+                PlaybookResponse::IntegrationReport(_) => {}
+                other => return unexpected(&other),
+            }
+        }
+    }
+
+    async fn playbook_request(&self, request: &PlaybookRequest) -> Result<PlaybookResponse, Error> {
+        let Self { transport, address, .. } = self;
+        Ok(rpc::call::<ResponseService>(transport, address, request, REQUEST_TIMEOUT).await?)
     }
 }

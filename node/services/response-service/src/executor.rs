@@ -284,7 +284,11 @@ impl ResponseService {
     }
 
     /// Performs a request, and records its latency and result for the actuator's health.
-    async fn perform_request(&self, request: IoRequest, actuator: Option<&str>) -> IoReply {
+    pub(super) async fn perform_request(
+        &self,
+        request: IoRequest,
+        actuator: Option<&str>,
+    ) -> IoReply {
         let tls = match (&request, self.config()) {
             (IoRequest::Http { url, .. }, Some(config)) => config.tls_for(url),
             (IoRequest::Ldap(ldap), Some(config)) => config.tls_for(&ldap.url),

@@ -36,6 +36,7 @@ mod graph;
 mod history;
 mod incident_notes;
 mod incident_rules;
+mod integration_checks;
 mod io;
 pub mod message;
 mod optimizer;
@@ -57,6 +58,7 @@ mod variables;
 
 pub use io::ResponseIo;
 pub use selector::SelectorStatus;
+pub use start::NOT_CONFIGURED;
 
 use actors::losses::Losses;
 use actors::mailbox::Inbox;
@@ -75,6 +77,7 @@ use coordination::features::Feature;
 use detached::RunSpool;
 use domain::{Example, FindingId, Text, lock};
 use incident_service::IncidentService;
+use integration_checks::IntegrationChecks;
 use observability::FindingTraces;
 use observability::calls::CallStats;
 use observability::health::{DependencyKind, HealthDetails};
@@ -151,6 +154,7 @@ pub struct ResponseService {
     /// Whether the last request to each actuator reached it, or the reason why not.
     actuators: Mutex<BTreeMap<String, Result<(), String>>>,
     actuator_calls: CallStats,
+    integration_checks: Mutex<IntegrationChecks>,
     /// The work that the actors have completed, from which the node's backlog is derived.
     progress: ResponseProgress,
     /// The run version up to which the stored expiry times of runs have been verified.
@@ -174,6 +178,7 @@ impl ResponseService {
             optimizer: Inbox::default(),
             actuators: Mutex::default(),
             actuator_calls: CallStats::default(),
+            integration_checks: Mutex::default(),
             progress: ResponseProgress::default(),
             expiries_checked: Mutex::default(),
         })
@@ -249,7 +254,14 @@ impl observability::Reporter for ResponseService {
     fn warnings(&self) -> Vec<String> {
         let unusable_playbooks = lock(&self.detached_warnings).clone();
         let advisories = lock(&self.advisories).clone();
-        [self.protection_warnings(), self.spool.warnings(), unusable_playbooks, advisories].concat()
+        [
+            self.protection_warnings(),
+            self.spool.warnings(),
+            unusable_playbooks,
+            advisories,
+            self.integration_warnings(),
+        ]
+        .concat()
     }
 
     /// Lists each configured actuator with the result of its last request, if it has had one.

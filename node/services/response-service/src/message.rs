@@ -35,6 +35,10 @@ pub enum PlaybookRequest {
     },
     /// Describes the steps of the active version of a playbook.
     Outline(String),
+    /// Makes the receiving node check its integrations again.
+    CheckIntegrations,
+    /// Asks for the result of the receiving node's last check.
+    IntegrationReport,
 }
 
 /// A response from the response service.
@@ -54,6 +58,16 @@ pub enum PlaybookResponse {
     Done,
     Failed(String),
     Outline(PlaybookOutline),
+    IntegrationReport(IntegrationReport),
+}
+
+/// The result of one node's check of the integrations.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IntegrationReport {
+    /// Whether the result is for the current configuration, and no newer check is running.
+    pub is_complete: bool,
+    /// The problems by integration, with an empty list for one that passed.
+    pub problems: BTreeMap<String, Vec<String>>,
 }
 
 /// The steps of one version of a playbook.

@@ -46,6 +46,13 @@ impl ResponseService {
             PlaybookRequest::Replay(replay) => {
                 self.replay(replay).await.map(PlaybookResponse::Replayed)
             }
+            PlaybookRequest::CheckIntegrations => {
+                self.request_integration_check();
+                Ok(PlaybookResponse::Done)
+            }
+            PlaybookRequest::IntegrationReport => {
+                Ok(PlaybookResponse::IntegrationReport(self.integration_report()))
+            }
             PlaybookRequest::Start(start, by) => {
                 Ok(PlaybookResponse::Started(self.start_run(start, &user(by)).await?))
             }
@@ -270,13 +277,16 @@ impl rpc::Service for ResponseService {
             PlaybookRequest::Start(..)
             | PlaybookRequest::Answer { .. }
             | PlaybookRequest::Stop { .. } => Permission::Write(Resource::Approvals),
-            PlaybookRequest::Replay(_) => Permission::Write(Resource::Playbooks),
+            PlaybookRequest::Replay(_) | PlaybookRequest::CheckIntegrations => {
+                Permission::Write(Resource::Playbooks)
+            }
             PlaybookRequest::List
             | PlaybookRequest::Show(_)
             | PlaybookRequest::Propose(_)
             | PlaybookRequest::Plan(_)
             | PlaybookRequest::Compare(_)
             | PlaybookRequest::Outline(_)
+            | PlaybookRequest::IntegrationReport
             | PlaybookRequest::Queue(_) => Permission::Read,
         }
     }

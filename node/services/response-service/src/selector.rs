@@ -128,6 +128,7 @@ impl Behavior for Selector {
         cx.spawn(Arc::clone(&self.service).watch_incidents());
         cx.spawn(Arc::clone(&self.service).follow_detachment());
         cx.spawn(Arc::clone(&self.service).watch_advisories());
+        cx.spawn(Arc::clone(&self.service).watch_integrations());
     }
 
     async fn handle(
