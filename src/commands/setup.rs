@@ -186,7 +186,7 @@ fn own_address() -> String {
     });
     match local {
         Ok(local) => local.ip().to_string(),
-        Err(_) => shipper::adapters::positions::hostname(),
+        Err(_) => host::usage::hostname(),
     }
 }
 

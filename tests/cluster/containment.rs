@@ -377,3 +377,43 @@ fn unusable_integration_is_reported_before_it_is_needed() {
         assert!(!status.contains("top&secret") && !provider.state().is_disabled, "{status}");
     }
 }
+
+/// Starts a CrowdSec server that accepts its password and every ban.
+fn crowdsec() -> MockService {
+    MockService::http(|service, head, body| match head.split(' ').nth(1).unwrap_or_default() {
+        "/v1/watchers/login" => (200, json!({ "token": "t" }).to_string()),
+        _ if head.starts_with("POST") => {
+            service.accept(body);
+            (201, "[]".into())
+        }
+        _ => (200, service.accepted().pop().unwrap_or_else(|| "[]".into())),
+    })
+}
+
+#[test]
+fn undo_does_not_follow_an_integration_to_another_server() {
+    let cluster = Cluster::start();
+    let sample = cluster.run("playbook sample block-address");
+    std::fs::write(cluster.dir().join("sample.json"), sample).unwrap();
+    cluster.run("playbook publish sample.json");
+    output(cluster.dir(), &["playbook", "activate", "block address", "1"]);
+    let connect = |server: &MockService| {
+        cluster.set_up_responses(&format!(
+            "site.categories.firewall = ['edge']\n[site.actuators.edge]\ntype = 'crowdsec'\n\
+             url = 'http://{}'\nmachine = 'm'\npassword = 'p'",
+            server.address
+        ));
+    };
+    let first = crowdsec();
+    connect(&first);
+    let block = json!({ "playbook": "block address", "values": { "__address__": "203.0.113.9" } });
+    let (_, started) = cluster.request(1, "POST /api/v1/responses", &block);
+    let run = started["id"].as_str().unwrap();
+    assert_shows(&cluster, run, "succeeded");
+
+    let second = crowdsec();
+    connect(&second);
+    undo(&cluster, run);
+
+    assert_shows(&cluster, run, &format!("made this change on http://{}", first.address));
+}

@@ -6,6 +6,13 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
+/// Returns the name of this machine.
+pub fn hostname() -> String {
+    let name = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
+    let name = name.trim();
+    if name.is_empty() { "host".to_owned() } else { name.to_owned() }
+}
+
 /// Raises the open file limit to the hard limit. Shells default to 1,024, and a node may follow
 /// more logs than that.
 pub fn raise_file_limit() {

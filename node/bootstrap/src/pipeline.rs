@@ -518,6 +518,7 @@ fn responses(
         losses: running.monitor.losses().clone(),
         traces: Arc::clone(&running.traces),
         data: config.data.clone(),
+        machine: usage::hostname(),
         io: Arc::new(executor),
         clock: Arc::clone(clock),
     });

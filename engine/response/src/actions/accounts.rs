@@ -48,6 +48,10 @@ impl ActuatorDriver for Accounts {
         self.place.endpoint()
     }
 
+    fn location(&self, machine: &str) -> Option<String> {
+        Some(self.place.location(machine))
+    }
+
     fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
         let argv = self.program.iter().cloned().chain(["sh", "-c", "id -u"].map(String::from));
         let reply = replay.send(&self.place.run(argv.collect(), String::new(), false))?;

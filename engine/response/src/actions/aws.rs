@@ -108,6 +108,10 @@ impl ActuatorDriver for Aws {
         self.endpoint.as_deref().map(Endpoint::Url)
     }
 
+    fn location(&self, _: &str) -> Option<String> {
+        Some(format!("region {}", self.region))
+    }
+
     fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
         rights::missing(self, replay)
     }

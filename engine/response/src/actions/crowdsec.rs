@@ -47,6 +47,10 @@ impl ActuatorDriver for Crowdsec {
         Some(Endpoint::Url(&self.url))
     }
 
+    fn location(&self, _: &str) -> Option<String> {
+        Some(super::redact_urls(&self.url))
+    }
+
     fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
         // A machine that can sign in has all the rights that Watchfire needs.
         replay.send(&self.login())?.output().map_err(|reason| self.login_failure(&reason))?;

@@ -110,6 +110,14 @@ impl ExecutionHost {
         }
     }
 
+    /// Names the machine, whoever logs in to it.
+    pub(super) fn location(&self, local_machine: &str) -> String {
+        match self {
+            Self::Here => local_machine.to_owned(),
+            Self::Ssh(login) => SshLogin { user: None, ..login.clone() }.to_string(),
+        }
+    }
+
     pub(super) const fn endpoint(&self) -> Option<Endpoint<'_>> {
         match self {
             Self::Here => None,

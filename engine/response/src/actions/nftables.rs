@@ -58,6 +58,10 @@ impl ActuatorDriver for Nftables {
         self.place.endpoint()
     }
 
+    fn location(&self, machine: &str) -> Option<String> {
+        Some(self.place.location(machine))
+    }
+
     fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
         // Reading the table needs the same privilege as changing it.
         table::read_objects(&replay.send(&self.list())?).map_err(|reason| {

@@ -39,6 +39,11 @@ pub enum Error {
          `site.actuators`, and undo again"
     )]
     RemovedActuator(String),
+    #[error(
+        "integration {name} made this change on {location}, which it does not reach from this \
+         node now: add an integration of its type for that place, and undo again"
+    )]
+    MovedActuator { name: String, location: String },
     #[error("integration {actuator} cannot {operation}")]
     Unsupported { actuator: String, operation: &'static str },
     #[error("program {0:?} is not declared: add it under `[site.programs]`")]

@@ -37,6 +37,12 @@ pub(super) trait ActuatorDriver {
     /// Returns the configured remote end, which the safety policy protects from responses.
     fn endpoint(&self) -> Option<Endpoint<'_>>;
 
+    /// Names the place that holds the actuator's effects, if an undo elsewhere would find nothing
+    /// and report success. `machine` is the name of the one that runs local programs.
+    fn location(&self, _machine: &str) -> Option<String> {
+        None
+    }
+
     /// Signs in and examines the actuator's rights, without changing anything. Returns what would
     /// make a response fail, with the remedy.
     fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt>;

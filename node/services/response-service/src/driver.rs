@@ -18,6 +18,7 @@ use actors::behavior::{Behavior, Context, Handled};
 use cluster::trace;
 use domain::{Text, Timestamp};
 use response::action_request::{ActionKey, ActionRequest};
+use response::actions::Placement;
 use response::run::{RunEffect, RunInput, Undo};
 use response::safety::{EffectBudget, PolicyViolation, SafetyPolicy};
 use serde::Serialize;
@@ -335,7 +336,11 @@ impl ResponseService {
         in_flight: &InFlight,
         now: Timestamp,
     ) -> PendingWork {
-        let policy = self.site().unwrap_or_default().policy();
+        let mut site = self.site().unwrap_or_default();
+        let policy = site.policy();
+        if let Some(detachment) = &stored.detachment {
+            site = detachment.actuators.confine(site);
+        }
         let playbook = stored.metadata.playbook.clone();
 
         let mut work = PendingWork::default();
@@ -354,6 +359,10 @@ impl ResponseService {
                     };
                     if charged.is_ok() {
                         stored.attempts.entry(action.key.clone()).or_insert(now);
+                        let placement = Placement::of(action, &site, &self.deps.machine);
+                        stored
+                            .placements
+                            .extend(placement.map(|placement| (action.key.clone(), placement)));
                     }
                     work.actions.push(PendingAction { action: action.clone(), is_retry, charged });
                 }
@@ -415,6 +424,7 @@ impl ResponseService {
             confined_to: stored.detachment.clone().map(|detachment| detachment.actuators),
             shared_actuators: self.shared_actuators(&stored.metadata),
             is_undo: false,
+            placement: None,
         };
 
         for PendingAction { action, is_retry, charged } in work.actions {
@@ -441,7 +451,8 @@ impl ResponseService {
 
             let service = Arc::clone(self);
             let applied = stored.effects.get(&undo.action.key).cloned().unwrap_or_default();
-            let context = ActionContext { is_undo: true, ..action_context() };
+            let placement = stored.placements.get(&undo.action.key).cloned();
+            let context = ActionContext { is_undo: true, placement, ..action_context() };
             let span = self.step_span(stored, &undo.action, context.is_undo);
             cx.run(async move {
                 let undoing = service.undo_action(&context, &undo, applied, is_retry);

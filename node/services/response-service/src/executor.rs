@@ -14,8 +14,8 @@ use observability::calls::Call;
 use response::action_request::{ActionKey, ActionRequest};
 use response::actions::confinement::{LocalActuators, check_action};
 use response::actions::{
-    ActionExecution, AppliedEffect, ExecutionMode, ExecutionStep, IoReply, IoRequest, SiteConfig,
-    disables_account, redact_urls,
+    ActionExecution, AppliedEffect, ExecutionMode, ExecutionStep, IoReply, IoRequest, Placement,
+    SiteConfig, disables_account, redact_urls,
 };
 use response::run::{RunInput, Undo};
 use response::safety::EffectBudget;
@@ -51,6 +51,8 @@ pub(super) struct ActionContext {
     pub shared_actuators: BTreeSet<String>,
     /// Whether this is an undo, which proceeds even while responses are halted.
     pub is_undo: bool,
+    /// For an undo, where its action was applied.
+    pub placement: Option<Placement>,
 }
 
 impl ActionContext {
@@ -155,7 +157,13 @@ impl ResponseService {
             return RunInput::UndoFailed { key, reason: error.to_string() };
         }
 
-        let site = site.unwrap_or_default();
+        let mut site = site.unwrap_or_default();
+        if let Some(placement) = &context.placement {
+            site = match placement.restore(&site, &self.deps.machine) {
+                Ok(site) => site,
+                Err(error) => return RunInput::UndoFailed { key, reason: error.to_string() },
+            };
+        }
         let execution = ActionExecution::undo(&context.playbook, &undo.action, applied, &site, now);
         let step = match execution {
             Ok(execution) => self.run_execution(execution, &site, context).await,
@@ -370,6 +378,7 @@ mod tests {
                 confined_to,
                 shared_actuators: BTreeSet::new(),
                 is_undo: false,
+                placement: None,
             };
             context.plan(&action, ExecutionMode::First, &site, now).err()
         };

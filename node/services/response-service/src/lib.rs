@@ -127,6 +127,8 @@ pub struct ResponseDeps {
     pub traces: Arc<FindingTraces>,
     /// The data directory, where runs wait while the region is detached.
     pub data: PathBuf,
+    /// The name of this node's machine, which local actuators change.
+    pub machine: String,
     pub io: Arc<dyn ResponseIo>,
     pub clock: Arc<dyn Clock>,
 }

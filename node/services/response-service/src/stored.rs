@@ -17,7 +17,7 @@ use outcome::encode_outcome;
 use pipeline::adapters::documents::{compress, decompress};
 use response::action_request::ActionKey;
 use response::actions::confinement::LocalActuators;
-use response::actions::{AppliedEffect, UndoToken};
+use response::actions::{AppliedEffect, Placement, UndoToken};
 use response::run::{ActionStatus, Run, RunInput};
 use response::selection::ResponseCase;
 use serde::{Deserialize, Serialize};
@@ -68,6 +68,9 @@ pub struct StoredRun {
     pub undoing: BTreeSet<ActionKey>,
     /// The applied effects of each action, stored for a later undo.
     pub effects: BTreeMap<ActionKey, Vec<AppliedEffect>>,
+    /// The actuators of each action at its latest attempt. Release 0.3.0 does not record them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub placements: BTreeMap<ActionKey, Placement>,
     /// The latest answers, for display only. Older releases ignore this key, and drop it when they
     /// update the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -98,6 +101,7 @@ impl StoredRun {
             attempts: BTreeMap::new(),
             undoing: BTreeSet::new(),
             effects: BTreeMap::new(),
+            placements: BTreeMap::new(),
             decisions: Vec::new(),
             detachment: None,
             enabling_until: Vec::new(),

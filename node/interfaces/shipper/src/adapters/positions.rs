@@ -13,6 +13,7 @@ use host::rotation::{
 };
 use host::sealed::{self, Content};
 use host::segment::{FollowCheckpoint, Segment};
+use host::usage::hostname;
 use host::{Fingerprint, InputLocation, Packing, read as reading};
 use node_config::adapters::cluster_files::{self, operator_config};
 use parsers::{Checkpoint, ClockState, Decoder, DecoderOptions};
@@ -472,12 +473,6 @@ pub fn is_growing(location: &InputLocation) -> bool {
     let InputLocation::File(path) = location else { return false };
     let modified = std::fs::metadata(path).and_then(|meta| meta.modified());
     modified.is_ok_and(|at| at.elapsed().is_ok_and(|since| since < GROWTH_WINDOW))
-}
-
-pub fn hostname() -> String {
-    let name = read(Path::new("/proc/sys/kernel/hostname")).unwrap_or_default();
-    let name = name.trim();
-    if name.is_empty() { "host".to_owned() } else { name.to_owned() }
 }
 
 #[cfg(test)]
