@@ -57,6 +57,7 @@ mod priorities;
 mod refusals;
 mod regions;
 mod released;
+mod reminders;
 mod residency;
 mod response_safety;
 mod restores;

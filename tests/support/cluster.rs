@@ -130,7 +130,7 @@ impl Cluster {
     pub fn add_playbook(&self, name: &str, success: f64, command: &Value, service: &MockService) {
         let hash = format!("{:016x}", domain::entity::hash_bytes(name.as_bytes()));
         let id = |kind: &str| format!("{kind}--0b7f0c56-5a0c-4d0e-8c3d-{}", &hash[..12]);
-        let playbook = json!({
+        let mut playbook = json!({
             "type": "playbook", "spec_version": "cacao-2.0", "id": id("playbook"), "name": name,
             "created_by": id("identity"), "impact": 10,
             "created": "2026-01-05T08:00:00.000Z", "modified": "2026-01-05T08:00:00.000Z",
@@ -151,6 +151,11 @@ impl Cluster {
                 "success": success, "minutes": 1, "hours": 0.5,
             }},
         });
+        if command.to_string().contains("__account__") {
+            playbook["playbook_variables"] =
+                json!({ "__account__": { "type": "string", "external": true } });
+        }
+
         std::fs::write(self.dir().join("playbook.json"), playbook.to_string()).unwrap();
         self.run("playbook publish playbook.json");
         self.run(&format!("playbook activate {name} 1"));

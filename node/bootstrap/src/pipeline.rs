@@ -377,6 +377,7 @@ fn edge_services(
         run_manager,
         selector,
         optimizer,
+        planning.reminders,
         edge_nodes::service(config, running)?,
         running.tenants.as_ref().map_or_else(|| idle("tenants"), |tenants| tenants.service()),
     ])

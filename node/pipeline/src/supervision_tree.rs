@@ -104,7 +104,7 @@ pub const LEARNING: [&str; 2] = ["sampler", "trainer"];
 const ARCHIVE: [&str; 4] = ["writer", "sealer", "copier", "catch-up"];
 
 /// The children of the `edge` branch, in start order.
-pub const EDGE: [&str; 19] = [
+pub const EDGE: [&str; 20] = [
     "archive",
     "api",
     "channels",
@@ -122,6 +122,7 @@ pub const EDGE: [&str; 19] = [
     "responses",
     "selector",
     "optimizer",
+    "reminders",
     "uplink",
     "tenants",
 ];

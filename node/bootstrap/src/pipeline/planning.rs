@@ -1,4 +1,4 @@
-//! Wires up the actors that watch response targets and plan capacity.
+//! Wires up the actors that watch response targets, send reminders and plan capacity.
 //!
 //! A *response target* is the time within which analysts should handle an incident. A `Service`
 //! describes a supervised actor, and an `idle` one only holds its place in the tree.
@@ -9,29 +9,44 @@ use actors::ports::Clock;
 use actors::service::Service;
 use capacity::{CapacityDeps, CapacityPlanner, DeadlineWatch};
 use node_config::NodeConfig;
+use node_health::reminders::Reminders;
 use pipeline::supervision_tree::idle;
 use std::sync::Arc;
 
 pub(super) struct PlanningServices {
     pub deadlines: Service,
+    pub reminders: Service,
     pub capacity: Service,
 }
 
-/// Returns the actors `deadlines` and `capacity`, and registers their metrics.
+/// Returns the actors `deadlines`, `reminders` and `capacity`, and registers their metrics.
 pub(super) fn services(
     config: &NodeConfig,
     running: &RunningNode,
     shared: &SharedServices,
     clock: &Arc<dyn Clock>,
 ) -> PlanningServices {
-    let SharedServices { incidents, notifier, retraining, .. } = shared;
+    let SharedServices { incidents, notifier, retraining, responses } = shared;
     let targets = config.response_targets;
     let deadlines = DeadlineWatch::new(targets, incidents.clone(), notifier.clone(), clock.clone());
     running.monitor.register_weak(&deadlines);
 
+    let reminders = Reminders {
+        control_log: running.member.reader(),
+        responses: Arc::clone(responses),
+        notifier: Arc::clone(notifier),
+        clock: Arc::clone(clock),
+        alerts: Arc::default(),
+    }
+    .service();
+
     // Only the default tenant, whose `tenant()` is `None`, plans the capacity of the shared nodes.
     if running.member.tenant().is_some() {
-        return PlanningServices { deadlines: deadlines.service(), capacity: idle("capacity") };
+        return PlanningServices {
+            deadlines: deadlines.service(),
+            reminders,
+            capacity: idle("capacity"),
+        };
     }
 
     let capacity = CapacityPlanner::new(CapacityDeps {
@@ -44,5 +59,5 @@ pub(super) fn services(
         clock: Arc::clone(clock),
     });
     running.monitor.register_weak(&capacity);
-    PlanningServices { deadlines: deadlines.service(), capacity: capacity.service() }
+    PlanningServices { deadlines: deadlines.service(), reminders, capacity: capacity.service() }
 }

@@ -5,7 +5,6 @@
 //!
 //! An `Outlook` is the forecast of one series, and a `Prospect` adds its measured accuracy.
 
-use crate::open_alerts::OpenAlerts;
 use crate::outlook::{Prospect, series_name};
 use crate::sizing::{Trend, nodes_needed};
 use actors::behavior::{Behavior, Context, Handled};
@@ -19,6 +18,7 @@ use forecast::{Measure, Outlook};
 use model_service::retraining::Retraining;
 use notify::Notifier;
 use notify::alerts::AlertKind;
+use notify::open_alerts::OpenAlerts;
 use observability::{Metrics, Reporter, gauge};
 use serde::Serialize;
 use std::path::PathBuf;

@@ -3,7 +3,6 @@
 //! A *response target* is the time within which an incident should reach a *milestone*, such as
 //! being acknowledged.
 
-use crate::open_alerts::OpenAlerts;
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
 use actors::ports::Clock;
@@ -15,6 +14,7 @@ use incidents::IncidentRecord;
 use incidents::targets::{Deadline, Milestone, ResponseTargets};
 use notify::Notifier;
 use notify::alerts::{Alert, AlertKind, WebhookEvent};
+use notify::open_alerts::OpenAlerts;
 use observability::{Metrics, Reporter, gauge};
 use serde::Serialize;
 use serde_json::json;

@@ -8,7 +8,6 @@
 
 mod capacity;
 mod deadlines;
-mod open_alerts;
 mod outlook;
 mod sizing;
 

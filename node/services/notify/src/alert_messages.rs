@@ -63,9 +63,9 @@ impl Alert {
     }
 
     /// Returns whether all nodes agree on `since`, so that it is comparable with a `notified_at`
-    /// that another node recorded. Each node notices an endangered response target on its own.
+    /// that another node recorded. Each node notices the other kinds on its own.
     fn has_shared_start(&self) -> bool {
-        self.kind != AlertKind::ResponseTarget
+        matches!(self.kind, AlertKind::SilentSource | AlertKind::CriticalWindow)
     }
 
     /// Returns whether this is a later occurrence than the one that `closed` reported.

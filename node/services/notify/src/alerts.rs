@@ -13,6 +13,12 @@ pub enum AlertKind {
     CriticalWindow,
     /// The deadline for handling an incident is at risk.
     ResponseTarget,
+    /// A response waits for an approval that neither its playbook nor its rule asked for.
+    HeldResponse,
+    /// An integration has failed its check.
+    Integration,
+    /// An API key expires soon.
+    ExpiringKey,
 }
 
 impl AlertKind {
@@ -21,6 +27,9 @@ impl AlertKind {
             Self::SilentSource => "source",
             Self::CriticalWindow => "forecast",
             Self::ResponseTarget => "response_target",
+            Self::HeldResponse => "approval",
+            Self::Integration => "integration",
+            Self::ExpiringKey => "key",
         }
     }
 
@@ -30,6 +39,9 @@ impl AlertKind {
             Self::SilentSource => "more log sources are silent",
             Self::CriticalWindow => "more critical windows are forecast",
             Self::ResponseTarget => "more response targets are at risk",
+            Self::HeldResponse => "more responses wait for approval",
+            Self::Integration => "more integrations have failed their checks",
+            Self::ExpiringKey => "more API keys expire soon",
         }
     }
 
@@ -39,6 +51,8 @@ impl AlertKind {
             Self::SilentSource => "Sources",
             Self::CriticalWindow => "Forecast",
             Self::ResponseTarget => "Incidents",
+            Self::HeldResponse => "Responses",
+            Self::Integration | Self::ExpiringKey => "Overview",
         }
     }
 }

@@ -43,6 +43,7 @@ mod monitoring;
 pub mod notices;
 mod notifier;
 pub mod oauth;
+pub mod open_alerts;
 pub mod outages;
 mod parties;
 mod progress;

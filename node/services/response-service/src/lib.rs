@@ -33,6 +33,7 @@ mod driver;
 mod executor;
 mod experience;
 mod graph;
+mod held_runs;
 mod history;
 mod incident_notes;
 mod incident_rules;
@@ -56,6 +57,7 @@ mod start;
 mod stored;
 mod variables;
 
+pub use held_runs::HeldRun;
 pub use io::ResponseIo;
 pub use selector::SelectorStatus;
 pub use start::NOT_CONFIGURED;

@@ -1,7 +1,7 @@
 //! Ends the alerts whose condition no longer holds, so that pagers and tickets are resolved.
 
+use crate::alerts::Alert;
 use domain::Timestamp;
-use notify::alerts::Alert;
 use std::collections::BTreeMap;
 
 /// The time for which a channel that is down can still receive the end of an alert, in seconds.
@@ -15,6 +15,10 @@ impl OpenAlerts {
     /// Returns the start of an alert's occurrence, if it is open.
     pub fn since(&self, name: &str) -> Option<Timestamp> {
         self.0.get(name).filter(|alert| alert.ended.is_none()).map(|alert| alert.since)
+    }
+
+    pub fn open_count(&self) -> usize {
+        self.0.values().filter(|alert| alert.ended.is_none()).count()
     }
 
     /// Replaces the current alerts, and returns them together with the ended ones.

@@ -1,0 +1,60 @@
+//! Tests that channels hear of held responses and expiring keys.
+
+use crate::support::mock::MockService;
+use crate::support::scenarios::ingest::Site;
+use serde_json::json;
+
+fn start_with_chat() -> (Site, MockService) {
+    let site = Site::start();
+    let chat = MockService::recorder();
+    site.cluster.add(&format!("soc slack http://{}/ --plain", chat.address));
+    site.cluster.settle();
+    (site, chat)
+}
+
+#[test]
+fn key_is_announced_before_it_expires() {
+    let (site, chat) = start_with_chat();
+
+    site.cluster.run("access key relay --role shipper --for 1d");
+    site.cluster.run("access key lasting --role shipper");
+
+    chat.wait_for("API key relay expires");
+    let status = site.cluster.run("cluster status");
+    assert!(status.contains("API key relay expires") && !status.contains("lasting"), "{status}");
+    let (_, metrics) = site.cluster.get_text(0, "/metrics").unwrap();
+    let gauge = metrics.lines().find(|line| line.starts_with("watchfire_api_keys_expiring"));
+    assert!(gauge.is_some_and(|line| line.ends_with(" 1")), "{gauge:?}");
+    assert_eq!(chat.accepted().len(), 1);
+}
+
+#[test]
+fn shell_step_with_text_waits_and_is_announced() {
+    let (site, chat) = start_with_chat();
+    let cluster = &site.cluster;
+    let command = json!({ "type": "bash", "command": "test -v __account__:value" });
+    cluster.add_playbook("lock", 0.9, &command, &chat);
+    // The shell stays disabled, so a step that is not held back fails at once.
+    let rule = "[[automatic]]\nplaybook = 'lock'\nseverity = 'critical'\napproval = false\n";
+    cluster.set_up_responses(rule);
+    let start = |account: &str| {
+        let request = json!({ "playbook": "lock", "values": { "__account__": account } });
+        let (_, started) = cluster.request(1, "POST /api/v1/responses", &request);
+        cluster.settle();
+        cluster.run(&format!("respond show {}", started["id"].as_str().unwrap()))
+    };
+
+    let plain = start("ann");
+    assert!(plain.contains("`bash` is disabled"), "{plain}");
+    let held = start("x[$(id)]");
+    assert!(held.contains("may run it as code"), "{held}");
+    chat.wait_for("waits for approval");
+    assert!(cluster.run("cluster status").contains("passes values to a shell"));
+
+    let playbook = std::fs::read_to_string(cluster.dir().join("playbook.json")).unwrap();
+    let step = playbook.split('"').find(|word| word.starts_with("action--")).unwrap();
+    cluster
+        .set_up_responses(&format!("{rule}[[safe_for_text]]\nplaybook = 'lock'\nstep = '{step}'"));
+    let declared = start("x[$(id)]");
+    assert!(declared.contains("`bash` is disabled"), "{declared}");
+}
