@@ -9,8 +9,6 @@ pub enum InputConfigError {
     NoSenders,
     #[error("invalid sender {sender:?}: expected IP or IP/PREFIX")]
     Sender { sender: String },
-    #[error("`senders` applies only to UDP")]
-    SendersWithTcp,
     #[error("TLS requires the protocol `tcp`")]
     TlsWithUdp,
     #[error("`clients` requires `certificate` and `key`")]

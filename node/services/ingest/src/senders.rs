@@ -1,4 +1,4 @@
-//! The addresses from which a UDP listener accepts datagrams.
+//! The addresses from which a listener accepts records.
 
 use crate::config_error::InputConfigError;
 use ipnet::IpNet;
@@ -8,7 +8,7 @@ pub fn parse_network(text: &str) -> Option<IpNet> {
     text.parse().ok().or_else(|| text.parse::<IpAddr>().ok().map(IpNet::from))
 }
 
-/// Validates a list of senders. It is required, because anyone can send a datagram.
+/// Validates a list of senders. UDP requires one, because anyone can send a datagram.
 pub fn check_senders(senders: &[String]) -> Result<(), InputConfigError> {
     if senders.is_empty() {
         return Err(InputConfigError::NoSenders);

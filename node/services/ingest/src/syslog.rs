@@ -13,14 +13,14 @@ use crate::config_error::InputConfigError;
 use crate::gateway::{
     DRAIN_TIMEOUT, DrainGuard, Gateway, IngestPosition, PushRequest, QueuedRecords,
 };
-use crate::senders::check_senders;
+use crate::senders::{check_senders, parse_network};
 use crate::totals::with_totals;
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::{CreditedRef, Inbox};
 use actors::service::Service;
 use actors::supervise::member_names;
 use cluster::tcp::PeerListener;
-use cluster::transport::{BoxStream, Listener as _};
+use cluster::transport::BoxStream;
 use datapath::protocol::message::Durability;
 use datapath::receiver::accounting::RejectReason;
 use framing::SyslogFramer;
@@ -29,6 +29,7 @@ use host::{files, web};
 use pipeline::supervision_tree::group;
 use serde::{Deserialize, Serialize};
 use std::io::ErrorKind;
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
@@ -75,7 +76,7 @@ pub struct SyslogConfig {
     /// `tcp`, the default, or `udp`.
     #[serde(default)]
     pub protocol: SyslogProtocol,
-    /// The addresses or networks that may send over UDP, such as `192.0.2.0/24`. Required for UDP.
+    /// The addresses or networks that may send, such as `192.0.2.0/24`. Required for UDP.
     #[serde(default)]
     pub senders: Vec<String>,
     /// The server's certificate chain in PEM, leaf first. TLS is off without it.
@@ -102,9 +103,8 @@ impl SyslogConfig {
             SyslogProtocol::Udp if self.certificate.is_some() => {
                 return Err(InputConfigError::TlsWithUdp);
             }
-            SyslogProtocol::Udp => check_senders(&self.senders)?,
             SyslogProtocol::Tcp if self.senders.is_empty() => {}
-            SyslogProtocol::Tcp => return Err(InputConfigError::SendersWithTcp),
+            SyslogProtocol::Tcp | SyslogProtocol::Udp => check_senders(&self.senders)?,
         }
 
         match (&self.certificate, &self.key, &self.clients) {
@@ -112,6 +112,11 @@ impl SyslogConfig {
             (None, None, Some(_)) => Err(InputConfigError::ClientsWithoutTls),
             _ => Err(InputConfigError::IncompleteIdentity),
         }
+    }
+
+    fn admits(&self, sender: IpAddr) -> bool {
+        let mut networks = self.senders.iter().filter_map(|network| parse_network(network));
+        self.senders.is_empty() || networks.any(|network| network.contains(&sender.to_canonical()))
     }
 
     /// Returns the listener's name. TCP and UDP may share a port.
@@ -352,11 +357,18 @@ impl Listener {
         let permit = Arc::clone(&self.permits).acquire_owned().await.ok()?;
 
         loop {
-            match socket.accept().await {
-                Ok(stream) => return Some((stream, permit)),
-                Err(error) => self.report(&format!("cannot accept a connection: {error}")),
+            match socket.accept_from().await {
+                Ok((stream, peer)) if self.settings.admits(peer.ip()) => {
+                    return Some((stream, permit));
+                }
+                Ok((_, peer)) => {
+                    self.report(&format!("refused {}, which is not in `senders`", peer.ip()));
+                }
+                Err(error) => {
+                    self.report(&format!("cannot accept a connection: {error}"));
+                    sleep(RETRY_DELAY).await;
+                }
             }
-            sleep(RETRY_DELAY).await;
         }
     }
 
