@@ -72,6 +72,7 @@ mod source_status;
 mod storage_faults;
 mod streams;
 mod tenants;
+mod trust;
 mod upgrades;
 mod user_pages;
 mod wait;

@@ -5,25 +5,25 @@ use crate::support::mock::MockService;
 use crate::support::scenarios::ingest::{LOGS, Site};
 use serde_json::json;
 
-const INTRUDER: &str = "203.0.113.88";
+pub const INTRUDER: &str = "203.0.113.88";
 
 /// Returns a line that sshd has logged `age` seconds ago.
-fn line(age: i64, host: &str, message: &str) -> String {
+pub fn line(age: i64, host: &str, message: &str) -> String {
     sshd(now().as_second() - START - age, host, message)
 }
 
 /// Returns one failed logon for each of the last `count` seconds.
-fn guesses(source: &str, user: &str, host: &str, count: i64) -> String {
+pub fn guesses(source: &str, user: &str, host: &str, count: i64) -> String {
     let message = format!("Failed password for {user} from {source}");
     (1..=count).rev().map(|age| line(age, host, &message)).collect()
 }
 
-fn break_in() -> String {
+pub fn break_in() -> String {
     let logon = line(0, "db1", &format!("Accepted password for root from {INTRUDER}"));
     guesses(INTRUDER, "root", "db1", 30) + &logon
 }
 
-fn send(site: &Site, log: &str) {
+pub fn send(site: &Site, log: &str) {
     let (status, response) = site.post(0, LOGS, "", log.as_bytes());
     assert_eq!(status, 200, "{response}");
 }

@@ -11,6 +11,7 @@
 //! attacker's address. A finding is *open* while it is in the table and can still gain events.
 
 use crate::ensemble::{MIN_RULE_SEVERITY, REPEAT_LIMIT};
+use crate::taint::Taints;
 use domain::entity::Entity;
 use domain::event::AuthOutcome;
 use domain::findings::{ACCOUNT_PREFIX, Indicators};
@@ -89,6 +90,7 @@ pub struct AggregationLosses {
 /// A node's open findings.
 #[derive(Debug)]
 pub struct FindingAggregator {
+    taints: Taints,
     open: BTreeMap<FindingId, OpenFinding>,
     changed: BTreeSet<FindingId>,
     /// The time of each open finding's last change.
@@ -102,6 +104,7 @@ pub struct FindingAggregator {
 impl Default for FindingAggregator {
     fn default() -> Self {
         Self {
+            taints: Taints::default(),
             open: BTreeMap::new(),
             changed: BTreeSet::new(),
             changed_at: BTreeMap::new(),
@@ -149,6 +152,12 @@ impl FindingAggregator {
         let (class, technique) = classify(verdict);
         let subject = FindingSubject { entity: finding_entity(event, verdict), class, technique };
         self.add_as(subject, source, event, verdict, repeats)
+    }
+
+    /// Notes the trust in an event, whether or not it is flagged.
+    #[inline]
+    pub fn observe(&mut self, event: &Event) {
+        self.taints.observe(event);
     }
 
     /// Like [`Self::add`], with the finding's entity, class and technique chosen by the caller.
@@ -210,6 +219,9 @@ impl FindingAggregator {
         };
 
         update_finding(&mut open.finding, event, verdict);
+        if self.taints.affects(&open.finding.entity, event) {
+            open.finding.mark_untrusted();
+        }
         self.changed.insert(id);
         if exists { AggregateOutcome::Updated(id) } else { AggregateOutcome::New(id) }
     }

@@ -165,6 +165,13 @@ impl EventBatch {
         self.latest().map(|latest| latest.min(earliest_end))
     }
 
+    /// See [`Event::mark_untrusted`].
+    pub fn mark_untrusted(&mut self) {
+        for event in &mut self.events {
+            event.mark_untrusted();
+        }
+    }
+
     pub fn latest(&self) -> Option<Timestamp> {
         self.events.iter().map(|event| event.time).max()
     }

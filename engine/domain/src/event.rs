@@ -31,6 +31,10 @@ use serde::{Deserialize, Serialize};
 const LOCAL_SRC_FIELD: &str = "local_orig";
 const LOCAL_DST_FIELD: &str = "local_resp";
 
+/// The untyped field that marks an event as untrusted. A record that brings it along only lowers
+/// its own standing.
+const UNTRUSTED_FIELD: &str = "watchfire.untrusted";
+
 /// The usual ports of forward proxies.
 const PROXY_PORTS: [u16; 2] = [3_128, 8_080];
 
@@ -285,6 +289,19 @@ impl Event {
     /// Like [`Self::mark_src_local`], for the destination.
     pub fn mark_dst_local(&mut self) {
         self.mark(LOCAL_DST_FIELD, |flow| &mut flow.local_resp);
+    }
+
+    /// Notes that anyone could have written the record. Such an event is analyzed like any other,
+    /// but never leads to an action without approval.
+    pub fn mark_untrusted(&mut self) {
+        if !self.is_untrusted() {
+            self.extra.push((UNTRUSTED_FIELD.into(), Value::Bool(true)));
+        }
+    }
+
+    #[inline]
+    pub fn is_untrusted(&self) -> bool {
+        self.extra.iter().any(|(name, _)| name == UNTRUSTED_FIELD)
     }
 
     /// Sets the typed `flag` of a flow, or the untyped `field` of another event.

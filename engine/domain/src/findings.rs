@@ -379,11 +379,26 @@ pub struct Finding {
     pub voters: BTreeMap<DetectorKind, u64>,
     /// The number of verdicts from which each voter was missing.
     pub missing: BTreeMap<DetectorKind, u64>,
-    /// The ground-truth labels of the events, if the capture has them.
+    /// The ground-truth labels of the events, if the capture has them, and the mark of
+    /// [untrusted](Self::is_untrusted) evidence.
     pub labels: Indicators,
 }
 
+/// The label of a finding with untrusted evidence. Every release stores a label unchanged.
+const UNTRUSTED_LABEL: &str = "untrusted evidence";
+
 impl Finding {
+    /// Returns whether the finding rests at least in part on records that anyone could have
+    /// written.
+    pub fn is_untrusted(&self) -> bool {
+        self.labels.counts.contains_key(UNTRUSTED_LABEL)
+    }
+
+    pub fn mark_untrusted(&mut self) {
+        // Unlike `add`, this cannot be crowded out by the labels of events.
+        self.labels.counts.entry(UNTRUSTED_LABEL.into()).or_insert(1);
+    }
+
     /// Returns whether the window detectors flagged the entity.
     pub fn has_window_votes(&self) -> bool {
         DetectorKind::PER_WINDOW.iter().any(|kind| self.voters.contains_key(kind))

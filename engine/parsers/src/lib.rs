@@ -22,6 +22,7 @@ mod error;
 mod extractor;
 pub mod formats;
 mod frame;
+mod journal;
 mod json;
 mod limits;
 mod name_set;

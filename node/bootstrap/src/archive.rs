@@ -12,6 +12,7 @@ use datapath::protocol::priority::Priority;
 use domain::Text;
 use node_config::NodeConfig;
 use pipeline::supervision_tree::PipelineDeps;
+use std::borrow::Cow;
 use std::path::Path;
 use std::sync::{Arc, Weak};
 use store::{Commit, Store};
@@ -106,7 +107,11 @@ fn members(log: &ControlLog) -> Vec<Member> {
 
 /// Analyzes the records that were archived without analysis under overload. The reference is weak,
 /// because the data path owns the archive's actors, which hold this value.
-pub(super) struct DeferredAnalysis(pub Weak<DataPath>);
+pub(super) struct DeferredAnalysis {
+    pub data: Weak<DataPath>,
+    /// Whether some records may be from an untrusted listener. The archive does not say which.
+    pub may_be_untrusted: bool,
+}
 
 impl Analyzer for DeferredAnalysis {
     fn analyze<'a>(
@@ -116,10 +121,17 @@ impl Analyzer for DeferredAnalysis {
         batches: &'a [PositionedBatch],
     ) -> BoxFuture<'a, Result<(), AnalysisError>> {
         Box::pin(async move {
-            let data = self.0.upgrade().ok_or(AnalysisError::Stopped)?;
+            let data = self.data.upgrade().ok_or(AnalysisError::Stopped)?;
+            let mut batches = Cow::Borrowed(batches);
+            if self.may_be_untrusted {
+                for positioned in batches.to_mut() {
+                    positioned.batch.mark_untrusted();
+                }
+            }
+
             // An empty name means that the records were sent without a site.
             let site = Some(site).filter(|site| !site.is_empty());
-            data.analyze(site, stream, Priority::Normal, Durability::Region, batches)
+            data.analyze(site, stream, Priority::Normal, Durability::Region, &batches)
                 .await
                 .map_err(|error| AnalysisError::Unavailable { reason: error.to_string() })
         })

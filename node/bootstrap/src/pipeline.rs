@@ -357,7 +357,10 @@ fn edge_services(
         NetflowIngest { gateway: Arc::clone(&running.gateway), listeners: config.netflow.clone() };
     let [run_manager, selector, optimizer] = shared.responses.services();
     // Under overload, records may be archived unanalyzed. The archive catches up through this.
-    let deferred = Arc::new(DeferredAnalysis(Arc::downgrade(&running.data)));
+    let deferred = Arc::new(DeferredAnalysis {
+        data: Arc::downgrade(&running.data),
+        may_be_untrusted: config.has_untrusted_listener(),
+    });
 
     Ok([
         group("archive", archive.services(deferred)),
@@ -520,6 +523,7 @@ fn responses(
         traces: Arc::clone(&running.traces),
         data: config.data.clone(),
         machine: usage::hostname(),
+        listeners_without_trust: config.listeners_without_trust(),
         io: Arc::new(executor),
         clock: Arc::clone(clock),
     });

@@ -232,6 +232,7 @@ fn server_sections(installation: &Installation, arguments: &Arguments) -> String
          \n\
          [[syslog]]  # plain TCP\n\
          listen = {syslog:?}\n\
+         trusted = false  # anyone who reaches the port can forge records\n\
          \n\
          [[logs]]  # this machine's journal, from watchfire-journal.service\n\
          path = {journal:?}\n\

@@ -60,7 +60,8 @@ pub struct ReplicatedFinding {
     pub first_seen: Timestamp,
     /// Event time of the last verdict.
     pub last_seen: Timestamp,
-    /// A bit set of the detectors that flagged any event, by catalog number.
+    /// A bit set of the detectors that flagged any event, by catalog number. The highest bit marks
+    /// [untrusted](Self::is_untrusted) evidence.
     pub voters: u16,
     /// The victims or counterparts.
     pub targets: TextSample,
@@ -83,6 +84,10 @@ impl<'a> From<&'a ReplicatedFinding> for Cow<'a, ReplicatedFinding> {
         Cow::Borrowed(record)
     }
 }
+
+/// The bit in [`ReplicatedFinding::voters`] that marks untrusted evidence. It thus reaches each
+/// node together with the severity that it qualifies, and nodes of every release merge it.
+const UNTRUSTED_BIT: u16 = 1 << 15;
 
 /// Returns a detector's bit in [`ReplicatedFinding::voters`].
 pub const fn detector_bit(detector: DetectorKind) -> u16 {
@@ -125,7 +130,7 @@ impl ReplicatedFinding {
             score: if finding.score > 0.0 { finding.score } else { 0.0 },
             first_seen: finding.first_seen,
             last_seen: finding.last_seen,
-            voters,
+            voters: voters | if finding.is_untrusted() { UNTRUSTED_BIT } else { 0 },
             targets: to_sample(&finding.targets),
             rules: to_sample(&finding.rules),
             counts: vec![count],
@@ -153,6 +158,11 @@ impl ReplicatedFinding {
             missing: BTreeMap::new(),
             labels: Indicators::default(),
         }
+    }
+
+    /// See [`Finding::is_untrusted`].
+    pub const fn is_untrusted(&self) -> bool {
+        self.voters & UNTRUSTED_BIT != 0
     }
 
     const fn has_voted(&self, detector: DetectorKind) -> bool {

@@ -16,7 +16,12 @@ pub(crate) fn read(fields: Fields, ctx: &mut ParseContext<'_>) -> Result<Parsed,
     if let Some(parser) = ctx.options.parsers.built_in_for_json(&fields) {
         return declared::read(parser, fields, ctx);
     }
-    if let Some(parsed) = wrapper::read_enveloped(&fields, ctx) {
+    if let Some(mut parsed) = wrapper::read_enveloped(&fields, ctx) {
+        if let Ok(Parsed::Event { event, .. }) = &mut parsed
+            && crate::journal::may_be_forged(&fields)
+        {
+            event.mark_untrusted();
+        }
         return parsed;
     }
 

@@ -180,6 +180,7 @@ impl Upload {
             records,
             timezone,
             is_live: false,
+            is_trusted: true,
             durability,
             wants_scores: self.wants_scores,
         };

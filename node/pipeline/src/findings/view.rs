@@ -33,6 +33,8 @@ pub struct FindingView {
     verdicts: u64,
     /// The detectors that flagged at least one event.
     voters: Vec<&'static str>,
+    /// Whether anyone could have written some of the evidence, so that responses need approval.
+    untrusted: bool,
     /// A sample of the targets.
     targets: TextSample,
     /// The approximate number of distinct targets.
@@ -81,6 +83,7 @@ impl From<&ReplicatedFinding> for FindingView {
             last_seen: time(record.last_seen),
             verdicts: record.verdicts(),
             voters: voters(record),
+            untrusted: record.is_untrusted(),
             targets: record.targets.clone(),
             distinct_targets: record.targets.distinct(),
             rules: record.rules.clone(),

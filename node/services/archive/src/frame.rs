@@ -50,7 +50,7 @@ pub(crate) const UTC_OFFSET: &str = "utc_offset";
 const MAX_HEADER_RATIO: usize = 68;
 
 /// A batch that covers the offsets `start..batch.end_offset` of its source.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct PositionedBatch {
     pub batch: EventBatch,
     pub start: u64,

@@ -70,6 +70,8 @@ pub struct PushRequest<'a> {
     pub timezone: &'a Timezone,
     /// Whether the records are sent as they are written, so that their arrival can date them.
     pub is_live: bool,
+    /// Whether the sender was authenticated, or is declared as trusted.
+    pub is_trusted: bool,
     pub durability: Durability,
     /// Whether the caller will ask the site's owner for the score of each event.
     pub wants_scores: bool,
@@ -299,8 +301,14 @@ impl Gateway {
             if is_last {
                 decoder.finish();
             }
-            while let Some(batches) = next_batches(&mut decoder, is_last, start.offset, &mut offset)
+            while let Some(mut batches) =
+                next_batches(&mut decoder, is_last, start.offset, &mut offset)
             {
+                if !request.is_trusted {
+                    for positioned in &mut batches {
+                        positioned.batch.mark_untrusted();
+                    }
+                }
                 for PositionedBatch { batch, .. } in &batches {
                     kinds.observe(batch);
                     tally.arrivals.observe(batch);

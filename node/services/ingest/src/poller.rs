@@ -77,6 +77,7 @@ impl Sink<'_> {
             records,
             timezone,
             is_live: false,
+            is_trusted: true,
             durability: Durability::Region,
             wants_scores: false,
             // The callback would receive each rejected record, but there is no sender to tell.

@@ -79,6 +79,9 @@ pub struct SyslogConfig {
     /// The addresses or networks that may send, such as `192.0.2.0/24`. Required for UDP.
     #[serde(default)]
     pub senders: Vec<String>,
+    /// Whether responses may act on these records without approval. Without the key they may, but
+    /// `cluster status` warns if senders are not authenticated.
+    pub trusted: Option<bool>,
     /// The server's certificate chain in PEM, leaf first. TLS is off without it.
     pub certificate: Option<PathBuf>,
     /// The certificate's private key in PEM.
@@ -291,6 +294,7 @@ impl Listener {
             records,
             timezone: &self.settings.timezone,
             is_live: true,
+            is_trusted: self.settings.trusted != Some(false),
             durability: Durability::Local,
             wants_scores: false,
         };

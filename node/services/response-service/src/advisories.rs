@@ -44,7 +44,18 @@ impl ResponseService {
             .iter()
             .filter(is_unattended)
             .flat_map(|active| with_callees(&active.playbook, playbooks));
-        *lock(&self.advisories) = shell_text_warnings(config, unattended);
+        let mut warnings = shell_text_warnings(config, unattended);
+
+        if config.unattended_rules().next().is_some() {
+            warnings.extend(self.deps.listeners_without_trust.iter().map(|address| {
+                format!(
+                    "anyone who reaches the listener on {address} can forge records that start \
+                     responses without approval; set `trusted = false` there, or `trusted = true` \
+                     if only your own machines can"
+                )
+            }));
+        }
+        *lock(&self.advisories) = warnings;
     }
 }
 

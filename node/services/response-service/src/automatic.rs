@@ -146,6 +146,12 @@ impl ResponseService {
             return;
         }
 
+        // Anyone can write such evidence, so a person decides. A cut-off region cannot ask.
+        let is_untrusted = self.has_untrusted_evidence(record, incident);
+        if is_untrusted && detachment.is_some() {
+            return;
+        }
+
         let request = |active: &ActivePlaybook| StartRunRequest {
             id: Some(id.clone()),
             playbook: active.name.to_string(),
@@ -153,7 +159,7 @@ impl ResponseService {
             values: incident
                 .map(|incident| incident_variables(&active.playbook, incident))
                 .unwrap_or_default(),
-            approval: rule.approval,
+            approval: rule.approval || is_untrusted,
         };
 
         let name = rule.arm(record.entity.id());
@@ -167,16 +173,34 @@ impl ResponseService {
             None if name == BEST => self.select(record, rule, &request).await,
             None => Err("the playbook has no active version".into()),
         };
-        let urgency = incident
-            .map_or_else(|| finding_urgency(record), |incident| incident.summary.severity.into());
+        let urgency = match incident {
+            // Forged break-ins must not use up the room that real ones need.
+            _ if is_untrusted => Urgency::Routine,
+            Some(incident) => incident.summary.severity.into(),
+            None => finding_urgency(record),
+        };
+        let is_held = is_untrusted && !rule.approval;
         match active {
-            Ok(Some(active)) => self.start_once(request(&active), urgency, detachment).await,
+            Ok(Some(active)) => {
+                self.start_once(request(&active), urgency, is_held, detachment).await
+            }
             Ok(None) => tracing::debug!(finding = %record.id, "no eligible playbook"),
             Err(reason) => {
                 tracing::warn!(playbook = name, reason, "automatic response failed");
                 self.deps.losses.record(Loss::AutomaticResponseFailed, 1);
             }
         }
+    }
+
+    /// Returns whether a finding, or any other that gives its incident its severity, is untrusted.
+    fn has_untrusted_evidence(
+        &self,
+        record: &ReplicatedFinding,
+        incident: Option<&IncidentRecord>,
+    ) -> bool {
+        let others = incident.into_iter().flat_map(IncidentRecord::findings);
+        record.is_untrusted()
+            || others.filter_map(|id| self.deps.findings.get(id)).any(|other| other.is_untrusted())
     }
 
     /// Returns whether a finding has the kind of entity or account that a playbook needs.
@@ -206,10 +230,12 @@ impl ResponseService {
     }
 
     /// Starts a run if the limits have room for it. Its ID is deterministic, so this is idempotent.
+    /// `is_held` says that it needs approval only because its evidence is untrusted.
     async fn start_once(
         self: &Arc<Self>,
         request: StartRunRequest,
         urgency: Urgency,
+        is_held: bool,
         detachment: Option<Detachment>,
     ) {
         if !self.has_room_for(&request, urgency) {
@@ -221,7 +247,7 @@ impl ResponseService {
         let finding = request.finding.clone();
         let started = match detachment {
             Some(detachment) => self.start_detached(request, detachment).await,
-            None => self.start_run(request, AUTOMATIC_INITIATOR).await,
+            None => self.start_run(request, AUTOMATIC_INITIATOR, is_held).await,
         };
         if let Err(reason) = started {
             tracing::warn!(playbook, finding, %reason, "automatic response failed");

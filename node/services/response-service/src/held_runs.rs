@@ -32,7 +32,7 @@ impl ResponseService {
         for stored in states.iter().filter_map(|state| StoredRun::decode(state).ok()) {
             for question in self.questions(&stored) {
                 let Prompt::Approval { text, .. } = &question.prompt else { continue };
-                if hold_reason(text).is_none() {
+                if hold_reason(&stored, text).is_none() {
                     continue;
                 }
 

@@ -91,8 +91,12 @@ fn approval_text(plan: &[String], missing_approvals: usize) -> String {
 }
 
 /// Explains why a step needs an approval that its playbook and rule did not ask for.
-pub(super) fn hold_reason(text: &BTreeMap<String, String>) -> Option<String> {
-    let (name, value) = text.first_key_value()?;
+pub(super) fn hold_reason(stored: &StoredRun, text: &BTreeMap<String, String>) -> Option<String> {
+    let Some((name, value)) = text.first_key_value() else {
+        let reason = "Some of the evidence comes from an untrusted source, and may be forged.";
+        return stored.is_held_as_untrusted.then(|| reason.into());
+    };
+
     let shown = &value[..value.floor_char_boundary(MAX_SHOWN_BYTES)];
     Some(format!(
         "The value of {name}, {shown:?}, is not an address, a number or a plain name. An attacker \
@@ -160,7 +164,7 @@ impl ResponseService {
                 }
                 let missing_approvals = usize::from(*people).saturating_sub(agreed.len());
                 let request = approval_text(&consequences.plan, missing_approvals);
-                match hold_reason(text) {
+                match hold_reason(stored, text) {
                     Some(reason) => format!("{request} {reason}"),
                     None => request,
                 }

@@ -54,7 +54,7 @@ impl ResponseService {
                 Ok(PlaybookResponse::IntegrationReport(self.integration_report()))
             }
             PlaybookRequest::Start(start, by) => {
-                Ok(PlaybookResponse::Started(self.start_run(start, &user(by)).await?))
+                Ok(PlaybookResponse::Started(self.start_run(start, &user(by), false).await?))
             }
             PlaybookRequest::Answer { run, reply, by } => {
                 let by = user(by);

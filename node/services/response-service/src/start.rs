@@ -53,10 +53,12 @@ impl ResponseService {
         &self,
         request: StartRunRequest,
         by: &str,
+        is_held_as_untrusted: bool,
     ) -> Result<String, rpc::Error> {
         let (metadata, run) = self.prepare_run(&request, by).await.map_err(rpc::Error::Rejected)?;
         let id = run.id().to_owned();
-        let stored = StoredRun::new(metadata, run);
+        let mut stored = StoredRun::new(metadata, run);
+        stored.is_held_as_untrusted = is_held_as_untrusted;
         let awaits_person = request.approval || !self.questions(&stored).is_empty();
         self.check_room(&id, by == AUTOMATIC_INITIATOR, awaits_person)
             .map_err(rpc::Error::Rejected)?;

@@ -71,6 +71,9 @@ pub struct StoredRun {
     /// The actuators of each action at its latest attempt. Release 0.3.0 does not record them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub placements: BTreeMap<ActionKey, Placement>,
+    /// Whether the run needs approval only because its evidence is untrusted; for display.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_held_as_untrusted: bool,
     /// The latest answers, for display only. Older releases ignore this key, and drop it when they
     /// update the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -102,6 +105,7 @@ impl StoredRun {
             undoing: BTreeSet::new(),
             effects: BTreeMap::new(),
             placements: BTreeMap::new(),
+            is_held_as_untrusted: false,
             decisions: Vec::new(),
             detachment: None,
             enabling_until: Vec::new(),

@@ -190,7 +190,7 @@ fn overview(finding: &Finding) -> Markup {
                     }
                 }
             }
-            (indicators("Ground truth", &finding.labels))
+            (indicators("Labels", &finding.labels))
         }
     }
 }

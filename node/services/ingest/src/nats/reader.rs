@@ -172,6 +172,7 @@ impl Reader {
             records,
             timezone: &self.settings.timezone,
             is_live: false,
+            is_trusted: true,
             durability: Durability::Region,
             wants_scores: false,
         };
