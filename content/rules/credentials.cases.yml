@@ -61,6 +61,13 @@
   # Internal sources have a higher threshold.
   - window: {auth.successes_after_failures: 10}
     record: 'Jan  5 08:00:01 db1 sshd[7]: Accepted password for ann from 192.168.1.9 port 4000 ssh2'
+- rule: Successful logon after brute force, delivered out of order
+  fires:
+  - window: {auth.failures_before_known_logon_10m: 10}
+    record: &late_failure
+      'Jan  5 08:00:01 db1 sshd[7]: Failed password for ann from 203.0.113.5 port 4000 ssh2'
+  quiet:
+  - {window: {auth.failures_before_known_logon_10m: 9}, record: *late_failure}
 - rule: 'Possible SSH brute force: rapid sessions between two hosts'
   fires:
   - window: {pair.count: 20, pair.interval: 12}

@@ -225,6 +225,43 @@ falsepositives:
   - A user who eventually remembered the password
 level: critical
 ---
+title: Successful logon after brute force, delivered out of order
+id: 6d0b1f0e-52c7-4b8e-9d51-3f6a0c7be214
+status: test
+description: >
+  An account logged on from a source after many failures from there. The logon was delivered before
+  the failures, so they report it. The password may have been guessed.
+references:
+  - T1110.001
+  - T1078
+author: Watchfire
+date: 2027-01-03
+tags:
+  - attack.credential-access
+  - attack.initial-access
+  - attack.t1110.001
+  - attack.t1078
+logsource:
+  product: watchfire
+  category: authentication
+detection:
+  selection_outside:
+    - src_internal: false
+      window.auth.failures_before_known_logon_10m|gte: 10
+    - src_internal: false
+      window.auth.failures_before_known_logon_1d|gte: 20
+  selection_inside:
+    - window.auth.failures_before_known_logon_10m|gte: 20
+    - window.auth.failures_before_known_logon_1d|gte: 100
+  filter_people: # several users behind one host who mistype passwords
+    window.auth.success_ratio_src_10m|gte: 0.4
+  filter_scanner: # reported by its own rule
+    window.src.role: 10
+  condition: 1 of selection_* and not 1 of filter_*
+falsepositives:
+  - A user who eventually remembered the password
+level: critical
+---
 title: 'Possible SSH brute force: rapid sessions between two hosts'
 id: 22bc9d11-1d79-5a63-b974-8748e1be246f
 status: test

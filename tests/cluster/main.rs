@@ -50,6 +50,7 @@ mod noise;
 mod notify;
 mod offline_audit;
 mod onboarding;
+mod order;
 mod parity;
 mod parsers;
 mod policy;

@@ -25,6 +25,7 @@ mod gateways;
 mod ipv6_probes;
 mod known_values;
 mod lateness;
+mod later_logons;
 mod logon_history;
 mod logon_windows;
 mod logons;
@@ -111,6 +112,8 @@ pub struct CrossShardState {
     failure_reports: StateTable<FailureReports>,
     attempts: StateTable<Attempts>,
     logon_histories: StateTable<LogonHistory>,
+    /// Keyed by source and account. Deliveries are reordered within minutes, so this is not saved.
+    first_logons: StateTable<later_logons::FirstLogon>,
     principals: StateTable<PrincipalProfile>,
     principal_windows: StateTable<PrincipalWindows>,
     sites: StateTable<SiteHosts>,
@@ -154,6 +157,7 @@ impl CrossShardState {
             failure_reports: StateTable::new(capacity),
             attempts: StateTable::new(capacity),
             logon_histories: StateTable::new(capacity),
+            first_logons: StateTable::new(capacity),
             principals: StateTable::new(principals),
             principal_windows: StateTable::new(principals),
             sites: StateTable::new(2 * MAX_SITES * TIMELINES),
@@ -231,6 +235,7 @@ impl CrossShardState {
         self.novelty.set_site(site);
         self.sites.set_site(site);
         self.lateness.marks.set_site(site);
+        self.first_logons.set_site(site);
     }
 
     pub(crate) fn observe_event(&mut self, source: SourceId, event: &Event) -> EventContext {

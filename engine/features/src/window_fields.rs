@@ -239,6 +239,11 @@ window_fields! {
     ProcessPopularUrls "process.popular_urls"
         "1 if the command line has URLs, and Sysmon saw at least four hosts look up the server of \
          each within a day",
+    AuthFailuresBeforeKnownLogon10m "auth.failures_before_known_logon_10m"
+        "for a failure that was delivered after a later first logon of its account from its \
+         source, their failures in the 10 minutes before that logon",
+    AuthFailuresBeforeKnownLogon1d "auth.failures_before_known_logon_1d"
+        "the same for the day before that logon",
 }
 
 impl WindowField {

@@ -204,7 +204,11 @@ impl CrossShardState {
             owner,
             window,
         );
+        let pair = account_hash(event).map(|account| mix64(network ^ account));
         if auth.outcome != AuthOutcome::Success {
+            if let Some(pair) = pair {
+                self.count_late_failures(pair, event, report.failures, window);
+            }
             return;
         }
         if history.is_gateway {
@@ -219,6 +223,9 @@ impl CrossShardState {
             WindowField::AuthSuccessesAfterFailures,
             account.map_or(failures, |_| failures.min(own)),
         );
+        if let Some(pair) = pair.filter(|_| report.is_logon) {
+            self.note_logon(pair, event, &history, window);
+        }
         if let Some(account) = account.filter(|_| history.typos > 0) {
             let typos = history.typos.min(history.own_failures as i64);
             ACCOUNTS.touch(&mut self.accounts, account, owner, event).take_back(typos);
