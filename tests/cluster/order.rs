@@ -57,3 +57,17 @@ fn any_delivery_gives_the_break_ins_of_an_ordered_log() {
         assert_eq!(found, expected, "round {round}");
     }
 }
+
+#[test]
+fn request_with_the_newest_record_first_is_analyzed_in_order() {
+    let site = Site::start();
+    let mut records = records(0);
+    records.reverse();
+
+    send(&site, &records.concat());
+    site.cluster.settle();
+
+    let findings = site.cluster.get(0, "/api/v1/findings?limit=1000");
+    assert_eq!(critical_entities(&findings).len(), BREAK_INS as usize);
+    assert!(!findings.to_string().contains("out of order"), "{findings}");
+}

@@ -4,4 +4,5 @@
 pub(crate) mod engine;
 pub(crate) mod identity;
 mod merge;
+mod ordering;
 pub(crate) mod site_owner;

@@ -23,6 +23,7 @@ use crate::limits::{
 };
 use crate::owner::identity::IdentitySite;
 use crate::owner::merge::merge_by_time;
+use crate::owner::ordering;
 use crate::protocol::message::{Durability, OwnerBatch, Share, SiteTarget};
 use crate::protocol::priority::{Priority, PriorityReceiver};
 use crate::protocol::sorted;
@@ -358,6 +359,8 @@ impl DispatchLoop {
         // it would complete the jobs without them.
         let mut pending = Vec::new();
         let mut queues = Vec::new();
+        let is_merged = shares.len() > 1;
+        let is_replay = target.is_some_and(|target| target.is_replay);
         for ((source, mut batches), AdmittedShare { id, slices }) in
             shares.into_iter().zip(admitted)
         {
@@ -368,7 +371,7 @@ impl DispatchLoop {
                 Some(work) if !batches.is_empty() => self.count_scope(work, &source, &range)?,
                 _ => None,
             };
-            let (copies, slices) =
+            let (copies, mut slices) =
                 self.remove_duplicates(site, &source, &range, durability, &mut batches, slices)?;
 
             let (reply, done) = oneshot::channel();
@@ -378,6 +381,10 @@ impl DispatchLoop {
                 continue;
             }
 
+            // The sender of a replay has sorted its files as `detect` does.
+            if !is_replay {
+                ordering::sort(&mut batches, &mut slices, is_merged);
+            }
             let events = self.count_slices(&batches, slices);
             // The events of a sorted stream are counted by their offsets in the stream, but are
             // analyzed with those in the original log.
@@ -405,7 +412,7 @@ impl DispatchLoop {
         }
 
         let _gone = reply.send(Admission::Accepted(pending));
-        self.dispatch(site, target.is_some_and(|target| target.is_replay), queues).await;
+        self.dispatch(site, is_replay, queues).await;
         Ok(())
     }
 
