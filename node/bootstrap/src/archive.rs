@@ -131,7 +131,7 @@ impl Analyzer for DeferredAnalysis {
 
             // An empty name means that the records were sent without a site.
             let site = Some(site).filter(|site| !site.is_empty());
-            data.analyze(site, stream, Priority::Normal, Durability::Region, &batches)
+            data.analyze(site, Priority::Normal, Durability::Region, &[(stream, &batches)])
                 .await
                 .map_err(|error| AnalysisError::Unavailable { reason: error.to_string() })
         })

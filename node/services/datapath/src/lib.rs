@@ -208,32 +208,42 @@ impl DataPath {
         sender: &str,
         site: Option<&str>,
         durability: message::Durability,
-        received: Received<'_>,
+        streams: &[Received<'_>],
     ) -> Result<(), DataPathUnavailable> {
         let ingest = &self.running()?.ingest;
         let choice = site.map(message::SiteChoice::new);
-        if let Some(archive) = &ingest.archive
-            && archive.defer(&ingest.site_name(choice.as_ref()), sender, received).await
-        {
+        let mut received = Vec::new();
+        for &records in streams {
+            let is_deferred = match &ingest.archive {
+                Some(archive) => {
+                    archive.defer(&ingest.site_name(choice.as_ref()), sender, records).await
+                }
+                None => false,
+            };
+            if !is_deferred {
+                received.push(records);
+            }
+        }
+        if received.is_empty() {
             return Ok(());
         }
 
-        let stream = received.source.into();
+        let names: Vec<Text> = received.iter().map(|records| records.source.into()).collect();
+        let streams: Vec<_> =
+            names.iter().zip(received.iter().map(|records| records.batches)).collect();
         let priority = Priority::of_sender(sender, &*ingest.view);
-        let analysis = self.analyze(site, &stream, priority, durability, received.batches);
-        ingest.archive_during(choice.as_ref(), &[received], analysis).await
+        let analysis = self.analyze(site, priority, durability, &streams);
+        ingest.archive_during(choice.as_ref(), &received, analysis).await
     }
 
-    /// Sends batches, each with its start offset in `stream`, to the owner of `site` or of this
-    /// region's site, and waits for the verdicts. Fails if an owner stays unavailable; the same
-    /// batches can safely be retried.
+    /// Sends the batches of each stream to the owner of `site` or of this region's site, and waits
+    /// for the verdicts. Fails if an owner stays unavailable; the batches can safely be retried.
     pub async fn analyze(
         &self,
         site: Option<&str>,
-        stream: &Text,
         priority: Priority,
         durability: message::Durability,
-        batches: &[PositionedBatch],
+        streams: &[(&Text, &[PositionedBatch])],
     ) -> Result<(), DataPathUnavailable> {
         let ingest = &self.running()?.ingest;
         let mut reason = String::new();
@@ -243,10 +253,10 @@ impl DataPath {
                 let site = ingest.prioritize(site.map(message::SiteChoice::new), priority);
                 ingest.wait_for_owners(site.as_ref()).await?;
                 let _permit = self.appends.acquire(priority).await;
-                ingest.analyze(site, stream, durability, batches).await
+                ingest.analyze_merged(site, durability, streams).await
             };
             match attempt.await {
-                Ok(_) => return Ok(()),
+                Ok(()) => return Ok(()),
                 Err(error) if ingest.is_cut_off_from(site) => {
                     return Err(DataPathUnavailable(format!("this region is cut off: {error}")));
                 }

@@ -10,6 +10,7 @@
 
 mod draining;
 mod headers;
+mod reading;
 mod semaphores;
 mod streams;
 
@@ -19,9 +20,8 @@ pub use semaphores::Semaphores;
 pub use streams::IngestPosition;
 
 use actors::mailbox::{MessageGuard, Meter};
-use archive::{PositionedBatch, Received};
-use datapath::limits::{CHUNK_BYTES, MAX_APPEND_WEIGHT, MAX_RECORD_BYTES};
-use datapath::protocol::message::{Durability, quarantine_samples};
+use datapath::limits::MAX_RECORD_BYTES;
+use datapath::protocol::message::Durability;
 use datapath::receiver::accounting::{IngestStats, Tally};
 use datapath::recovery::registers::{self, Registers, WaitFor};
 use datapath::{DataPath, DataPathUnavailable};
@@ -34,7 +34,7 @@ use observability::{Backlog, Reporter};
 use parsers::{Decoder, DecoderOptions};
 use pipeline::parallel_decoding;
 use pipeline::reader::QuarantineSample;
-use pipeline::recognition::UntypedCounts;
+use reading::StreamReader;
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -265,14 +265,29 @@ impl Gateway {
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Error> {
         let outcome = self.process(request, position, true, on_rejection).await?;
-        self.stats.quality.observe_request(request.source, outcome.counts);
-        self.stats().record(request.source, &outcome.tally);
+        self.record(request.source, &outcome);
         Ok(outcome)
     }
 
-    /// Decodes a request piece by piece, so that the events of a large one are never all in memory.
-    ///
-    /// Without `must_analyze`, it only decodes, to rebuild the outcome of an acknowledged request.
+    /// Like [`Self::append`] for several streams of one source, whose events are merged by time.
+    /// Each stream's records take the place of those in `request`.
+    pub async fn append_merged(
+        &self,
+        request: PushRequest<'_>,
+        streams: &[(&[u8], IngestPosition)],
+    ) -> Result<(), Error> {
+        for outcome in self.process_streams(request, streams, true, &mut |_, _| ()).await? {
+            self.record(request.source, &outcome);
+        }
+        Ok(())
+    }
+
+    fn record(&self, source: &str, outcome: &PushOutcome) {
+        self.stats.quality.observe_request(source, outcome.counts);
+        self.stats().record(source, &outcome.tally);
+    }
+
+    /// Without `must_analyze`, this only decodes, to rebuild an acknowledged request's outcome.
     async fn process(
         &self,
         request: PushRequest<'_>,
@@ -280,6 +295,22 @@ impl Gateway {
         must_analyze: bool,
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Error> {
+        let streams = [(request.records, start.clone())];
+        let mut outcomes =
+            self.process_streams(request, &streams, must_analyze, on_rejection).await?;
+        // There is one outcome for each stream.
+        Ok(outcomes.swap_remove(0))
+    }
+
+    /// Decodes the streams piece by piece, so that the events of a large request are never all in
+    /// memory.
+    async fn process_streams(
+        &self,
+        request: PushRequest<'_>,
+        streams: &[(&[u8], IngestPosition)],
+        must_analyze: bool,
+        on_rejection: OnRejection<'_>,
+    ) -> Result<Vec<PushOutcome>, Error> {
         let _unanalyzed = self.unanalyzed.start();
         let data = self.data()?;
         let registers = &*self.registers()?;
@@ -287,61 +318,32 @@ impl Gateway {
 
         let parsers = data.rules()?.parsers().clone();
         let options = DecoderOptions { parsers, ..self.options(&request) };
-        let mut decoder = Decoder::for_sender(options, headers.clone());
-        decoder.list_rejections();
-        decoder.note_records();
-
-        let mut offset = start.offset;
-        let mut tally = Tally::default();
-        let mut kinds = UntypedCounts::default();
-        let mut chunks = request.records.chunks(CHUNK_BYTES).peekable();
-        while let Some(chunk) = chunks.next() {
-            parallel_decoding::push(&mut decoder, chunk).await;
-            let is_last = chunks.peek().is_none();
-            if is_last {
-                decoder.finish();
-            }
-            while let Some(mut batches) =
-                next_batches(&mut decoder, is_last, start.offset, &mut offset)
-            {
-                if !request.is_trusted {
-                    for positioned in &mut batches {
-                        positioned.batch.mark_untrusted();
-                    }
-                }
-                for PositionedBatch { batch, .. } in &batches {
-                    kinds.observe(batch);
-                    tally.arrivals.observe(batch);
-                    tally.relays.observe(batch);
-                }
-
-                let notes = &decoder.take_notes().shifted(start.offset);
-                if must_analyze {
-                    let received = Received { source: &start.stream, batches: &batches, notes };
-                    data.receive(request.source, request.site, request.durability, received)
-                        .await?;
-                    self.stats.quality.observe_pushed(request.source, &batches);
-                }
-            }
-
-            for parsers::Rejection { line, error } in decoder.take_rejections() {
-                tally.reject((&error).into(), 1, || error.to_string());
-                on_rejection(line, &error);
-            }
-            tokio::task::yield_now().await;
+        let mut readers = Vec::new();
+        for (records, start) in streams {
+            let decoder = Decoder::for_sender(options.clone(), headers.clone());
+            readers.push(StreamReader::new(decoder, records, start, request.is_trusted));
         }
 
-        parallel_decoding::log(request.source, &decoder);
-        let latest = decoder.sender_headers();
-        if must_analyze && latest != headers {
-            self.headers.store(registers, request.source, latest).await?;
+        while reading::read_ahead(&mut readers, on_rejection).await {
+            let received: Vec<_> = readers.iter().filter_map(StreamReader::received).collect();
+            if must_analyze {
+                data.receive(request.source, request.site, request.durability, &received).await?;
+                for records in received {
+                    self.stats.quality.observe_pushed(request.source, records.batches);
+                }
+            }
         }
 
-        let counts = decoder.counts();
-        tally.set_events(counts.events, &kinds, &*data.rules()?);
-        let end = IngestPosition { stream: start.stream.clone(), offset };
-        let examples = quarantine_samples(&decoder);
-        Ok(PushOutcome { start: start.clone(), end, counts, tally, examples })
+        let mut outcomes = Vec::new();
+        for reader in readers {
+            parallel_decoding::log(request.source, &reader.decoder);
+            let latest = reader.decoder.sender_headers();
+            if must_analyze && latest != headers {
+                self.headers.store(registers, request.source, latest).await?;
+            }
+            outcomes.push(reader.into_outcome(&*data.rules()?));
+        }
+        Ok(outcomes)
     }
 
     fn options(&self, request: &PushRequest<'_>) -> DecoderOptions {
@@ -363,28 +365,4 @@ fn receipt_name(source: &str, key: &[u8], content: &[u8]) -> String {
         hasher.update(&(part.len() as u64).to_le_bytes()).update(part);
     }
     format!("receipt/{}", &hasher.finalize().to_hex()[..32])
-}
-
-/// Decodes as many batches as the data path takes at once, each with the stream offset before it.
-/// The decoder counts from the start of the request, which lies at `base` in the stream.
-fn next_batches(
-    decoder: &mut Decoder,
-    flush: bool,
-    base: u64,
-    offset: &mut u64,
-) -> Option<Vec<PositionedBatch>> {
-    let mut batches = Vec::new();
-    let mut weight = 0;
-    while weight < MAX_APPEND_WEIGHT
-        && let Some(mut batch) = decoder.next_batch(flush)
-    {
-        weight += batch.events.iter().map(parsers::weight).sum::<usize>();
-        for event in &mut batch.events {
-            event.position.offset += base;
-        }
-        batch.end_offset += base;
-        let start = std::mem::replace(offset, batch.end_offset);
-        batches.push(PositionedBatch { batch, start });
-    }
-    (!batches.is_empty()).then_some(batches)
 }

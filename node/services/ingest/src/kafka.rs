@@ -17,6 +17,7 @@ use crate::poller::{self, PolledSource, PollerDeps, Sink};
 use actors::service::Service;
 use actors::supervise::member_names;
 use bytes::Bytes;
+use platform::task::spawn_blocking;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -33,6 +34,9 @@ const REOPEN_INTERVAL: Duration = Duration::from_secs(300);
 
 /// The time after which a failing partition raises a warning. A change of leader takes less.
 const GRACE_PERIOD: Duration = Duration::from_secs(10);
+
+/// The amount of text from all partitions after which further batches are left for the next fetch.
+const ENOUGH_BYTES: usize = 16 << 20;
 
 /// The progress in one partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -155,19 +159,21 @@ impl Session {
 
         let mut failures = Failures::new();
         let mut out_of_range = Vec::new();
-        self.is_idle = true;
+        let mut fetched = BTreeMap::new();
         for (id, response) in responses {
             match response {
                 Ok(batches) if batches.is_empty() => {}
-                Ok(batches) => {
-                    let cursor = analyze(id, cursors[&id], batches, sink).await?;
-                    if cursors.insert(id, cursor) != Some(cursor) {
-                        self.advanced_at.insert(id, Instant::now());
-                        self.is_idle = false;
-                    }
-                }
+                Ok(batches) => _ = fetched.insert(id, batches),
                 Err(PartitionError::OffsetOutOfRange) => out_of_range.push(id),
                 Err(error) => _ = failures.insert(id, error),
+            }
+        }
+
+        self.is_idle = true;
+        for (id, cursor) in analyze(fetched, cursors, sink).await? {
+            if cursors.insert(id, cursor) != Some(cursor) {
+                self.advanced_at.insert(id, Instant::now());
+                self.is_idle = false;
             }
         }
 
@@ -205,30 +211,45 @@ impl Session {
     }
 }
 
-/// Analyzes the batches that were fetched at `cursor`, and returns the cursor after them.
+/// Analyzes the batches that were fetched at the `cursors`, merged by time. Returns the cursors
+/// after them.
 async fn analyze(
-    partition: i32,
-    cursor: Cursor,
-    response: Bytes,
+    fetched: BTreeMap<i32, Bytes>,
+    cursors: &Cursors,
     sink: Sink<'_>,
-) -> Result<Cursor, String> {
-    let decoding = platform::task::spawn_blocking(move || batches::read(response, cursor.next));
-    let messages = decoding.await.map_err(|error| error.to_string())?;
+) -> Result<Cursors, String> {
+    let share = ENOUGH_BYTES / fetched.len().max(1);
+    let mut decoded = Vec::new();
+    for (partition, response) in fetched {
+        let cursor = cursors[&partition];
+        let decoding = spawn_blocking(move || batches::read(response, cursor.next, share));
+        decoded.push((partition, cursor, decoding.await.map_err(|error| error.to_string())?));
+    }
 
-    if !messages.lines.is_empty() {
+    let mut streams = Vec::new();
+    for (partition, cursor, messages) in
+        decoded.iter().filter(|(.., messages)| !messages.lines.is_empty())
+    {
         let stream = format!("{}/{partition}#{}", sink.deps.source, cursor.generation);
-        sink.analyze(&messages.lines, &IngestPosition { stream, offset: cursor.bytes }).await?;
+        streams.push((&messages.lines[..], IngestPosition { stream, offset: cursor.bytes }));
     }
-    for (offsets, error) in &messages.skipped {
-        sink.report(&format!(
-            "skipped offsets {} to {} of partition {partition}, because {error}",
-            offsets.start,
-            offsets.end - 1
-        ));
+    if !streams.is_empty() {
+        sink.analyze(&streams).await?;
     }
 
-    let bytes = cursor.bytes + messages.lines.len() as u64;
-    Ok(Cursor { next: messages.next, bytes, ..cursor })
+    let mut advanced = Cursors::new();
+    for (partition, cursor, messages) in decoded {
+        for (offsets, error) in &messages.skipped {
+            sink.report(&format!(
+                "skipped offsets {} to {} of partition {partition}, because {error}",
+                offsets.start,
+                offsets.end - 1
+            ));
+        }
+        let bytes = cursor.bytes + messages.lines.len() as u64;
+        advanced.insert(partition, Cursor { next: messages.next, bytes, ..cursor });
+    }
+    Ok(advanced)
 }
 
 /// Continues at the earliest message of a partition that no longer has the next offset.

@@ -68,22 +68,21 @@ pub struct Sink<'a> {
 }
 
 impl Sink<'_> {
-    /// Returns once the records that start at `position` have durable verdicts.
-    pub async fn analyze(self, records: &[u8], position: &IngestPosition) -> Result<(), String> {
+    /// Returns once the records of each stream, which start at its position, have durable verdicts.
+    pub async fn analyze(self, streams: &[(&[u8], IngestPosition)]) -> Result<(), String> {
         let PollerDeps { gateway, source, timezone, .. } = self.deps;
         let request = PushRequest {
             source,
             site: self.site,
-            records,
+            records: &[],
             timezone,
             is_live: false,
             is_trusted: true,
             durability: Durability::Region,
             wants_scores: false,
-            // The callback would receive each rejected record, but there is no sender to tell.
         };
-        let outcome = gateway.append(request, position, &mut |_, _| ()).await;
-        outcome.map(drop).map_err(|error| format!("analysis is delayed: {error}"))
+        let analyzed = gateway.append_merged(request, streams).await;
+        analyzed.map_err(|error| format!("analysis is delayed: {error}"))
     }
 
     /// Raises a warning about records that are skipped.

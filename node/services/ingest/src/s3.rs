@@ -251,7 +251,7 @@ async fn read_object(
     // A key alone can reach the length limit of a stream's name, so it is cut. The ID keeps the
     // name unique.
     let stream = format!("{}/{key:.128}#{:016x}", sink.deps.source, object_id(object));
-    sink.analyze(&records, &IngestPosition { stream, offset: 0 }).await?;
+    sink.analyze(&[(&records, IngestPosition { stream, offset: 0 })]).await?;
     for problem in &problems {
         sink.report(&format!("{key}: {problem}"));
     }

@@ -133,14 +133,14 @@ pub fn split_by<'a, E>(
 
 /// The size of some batches, in each of the terms that limit a message.
 #[derive(Default)]
-struct PartSize {
+pub struct PartSize {
     bytes: usize,
     events: usize,
     weight: usize,
 }
 
 impl PartSize {
-    fn of(batch: &EventBatch) -> Self {
+    pub fn of(batch: &EventBatch) -> Self {
         Self {
             bytes: batch.bytes.len(),
             events: batch.events.len(),
@@ -148,7 +148,7 @@ impl PartSize {
         }
     }
 
-    const fn has_room_for(&self, batch: &Self) -> bool {
+    pub const fn has_room_for(&self, batch: &Self) -> bool {
         // The last batch may grow on a retry, which must not move it to another part. So require
         // room for a full batch, whatever this one's size. Its actual size matters only if it is
         // unusually large.
@@ -159,7 +159,7 @@ impl PartSize {
             && self.weight + batch.weight <= MAX_MESSAGE_WEIGHT
     }
 
-    const fn add(&mut self, batch: &Self) {
+    pub const fn add(&mut self, batch: &Self) {
         self.bytes += batch.bytes;
         self.events += batch.events;
         self.weight += batch.weight;

@@ -22,9 +22,6 @@ const VERSION: u8 = 2;
 /// The limit for one batch after decompression. Producers fill batches to 1 MB by default.
 const MAX_BATCH_BYTES: usize = 128 << 20;
 
-/// The amount of text after which further batches are left for the next fetch.
-const ENOUGH_BYTES: usize = 16 << 20;
-
 /// Java's Snappy library writes this and two version numbers, and then blocks with their lengths.
 const JAVA_SNAPPY_MAGIC: &[u8] = b"\x82SNAPPY\0";
 const JAVA_SNAPPY_HEADER_BYTES: usize = 16;
@@ -55,12 +52,12 @@ pub struct Messages {
     pub skipped: Vec<(Range<i64>, Error)>,
 }
 
-/// Reads the messages from the offset `from` on. A response may begin before that offset, and end
-/// in the middle of a batch.
-pub fn read(mut response: Bytes, from: i64) -> Messages {
+/// Reads the messages from the offset `from` on, until they have `enough_bytes`. A response may
+/// begin before that offset, and end in the middle of a batch.
+pub fn read(mut response: Bytes, from: i64, enough_bytes: usize) -> Messages {
     let mut messages = Messages { next: from, ..Messages::default() };
 
-    while messages.lines.len() < ENOUGH_BYTES
+    while messages.lines.len() < enough_bytes
         && let Some((batch, end)) = split_batch(&mut response)
     {
         if end <= messages.next {
@@ -203,7 +200,7 @@ mod tests {
         let mut response = [batch(0..3, false), batch(3..4, true), batch(4..6, false)].concat();
         response.pop();
 
-        let messages = read(response.into(), 1);
+        let messages = read(response.into(), 1, usize::MAX);
 
         assert_eq!(messages.lines, b"1\n2\n");
         assert_eq!(messages.next, 4);
@@ -215,7 +212,8 @@ mod tests {
         let mut damaged = batch(1..4, false);
         damaged[HEADER_BYTES + 2] ^= 1;
 
-        let messages = read([batch(0..1, false), damaged, batch(4..5, false)].concat().into(), 0);
+        let messages =
+            read([batch(0..1, false), damaged, batch(4..5, false)].concat().into(), 0, usize::MAX);
 
         assert_eq!(messages.lines, b"0\n4\n");
         assert!(

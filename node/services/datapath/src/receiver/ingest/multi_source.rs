@@ -7,13 +7,16 @@
 //! The payload is the concatenation of one *section* per source. An event's *weight* is its
 //! estimated size after decoding.
 
+use super::by_site::SourceRange;
 use super::previews::Previews;
 use super::{Decoded, Ingest, check_names, ingest_span};
+use crate::limits::MAX_SOURCES_PER_REQUEST;
 use crate::limits::{APPEND_TIMEOUT, MAX_MESSAGE_BYTES, MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS};
 use crate::protocol::message::{
     self, DataResponse, Durability, MixedSection, SectionForm, SiteChoice,
 };
 use crate::protocol::sorted::{is_sorted_stream, log_name};
+use crate::protocol::split::PartSize;
 use archive::PositionedBatch;
 use domain::Text;
 use parsers::DecoderOptions;
@@ -22,6 +25,30 @@ use tokio::time::timeout;
 use tracing::Instrument as _;
 
 impl Ingest {
+    /// Has the events of several streams analyzed, in messages that each cover about the same time
+    /// in all of them.
+    pub async fn analyze_merged(
+        self: &Arc<Self>,
+        site: Option<SiteChoice>,
+        durability: Durability,
+        streams: &[SourceRange<'_>],
+    ) -> Result<(), String> {
+        let Some(site) = self.choose_site(site.clone()).filter(|_| streams.len() > 1) else {
+            for (stream, batches) in streams {
+                self.analyze(site.clone(), stream, durability, batches).await?;
+            }
+            return Ok(());
+        };
+
+        let mut remaining = streams.to_vec();
+        while remaining.iter().any(|(_, batches)| !batches.is_empty()) {
+            let message = take_earliest(&mut remaining);
+            let span = ingest_span(message.iter().flat_map(|(_, batches)| *batches));
+            self.deliver(&site, APPEND_TIMEOUT, durability, &message).instrument(span).await?;
+        }
+        Ok(())
+    }
+
     /// Decodes the records of all sources and has their events analyzed.
     pub async fn append_many(
         self: &Arc<Self>,
@@ -69,6 +96,36 @@ impl Ingest {
         }
         DataResponse::MultiAppend(outcomes)
     }
+}
+
+/// Takes the earliest batches of the `streams` until they fill a message.
+fn take_earliest<'a>(streams: &mut [SourceRange<'a>]) -> Vec<SourceRange<'a>> {
+    let mut counts = vec![0; streams.len()];
+    let mut size = PartSize::default();
+    loop {
+        let heads =
+            streams.iter().zip(&counts).enumerate().filter_map(|(index, ((_, batches), count))| {
+                Some((index, &batches.get(*count)?.batch))
+            });
+        let Some((index, batch)) = heads.min_by_key(|(_, batch)| batch.merge_time()) else { break };
+
+        let batch_size = PartSize::of(batch);
+        let taken: usize = counts.iter().sum();
+        if taken >= MAX_SOURCES_PER_REQUEST || (taken > 0 && !size.has_room_for(&batch_size)) {
+            break;
+        }
+        size.add(&batch_size);
+        counts[index] += 1;
+    }
+
+    let mut message = Vec::new();
+    for ((stream, batches), count) in streams.iter_mut().zip(counts).filter(|(_, count)| *count > 0)
+    {
+        let (taken, rest) = batches.split_at(count);
+        message.push((*stream, taken));
+        *batches = rest;
+    }
+    message
 }
 
 /// Decodes each source. Fails unless all events would fit into a single message to one owner.
