@@ -32,6 +32,10 @@ pub const PUBLISH_INTERVAL: Duration = Duration::from_millis(500);
 /// The margin by which a deadline check follows the deadline: one tick of the timer's resolution.
 const DEADLINE_MARGIN: Duration = Duration::from_millis(1);
 
+/// The wake-ups within one timeout. A gap of two intervals between messages shows that the process
+/// was paused or starved, as under a container's CPU limit.
+const WAKEUPS_PER_TIMEOUT: u32 = 6;
+
 /// The published status of an ensemble actor.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct EnsembleStatus {
@@ -77,6 +81,8 @@ pub struct EnsembleState {
     parts: BTreeMap<u64, PendingPart>,
     /// The deadline for which a wake-up is scheduled, if any.
     next_wakeup: Option<Duration>,
+    /// The time of the last input to `gather`.
+    stepped_at: Duration,
     inbox: Inbox<EnsembleMessage>,
     status: EnsembleStatus,
 }
@@ -89,6 +95,12 @@ impl EnsembleActor {
         input: GatherInput<DetectorKind, BatchScores>,
     ) -> Result<(), ActorProcessingErr> {
         let mut inputs = vec![input];
+        let now = self.clock.now();
+        let gap = now.saturating_sub(std::mem::replace(&mut state.stepped_at, now));
+        if gap > 2 * self.wakeup_interval() {
+            inputs.push(GatherInput::Paused);
+        }
+
         while let Some(input) = inputs.pop() {
             let mut effects = Vec::new();
             state.gather.step(self.clock.now(), input, &mut effects);
@@ -116,7 +128,11 @@ impl EnsembleActor {
         Ok(())
     }
 
-    /// Schedules a wake-up for the next detector deadline, unless one is pending or all detectors
+    fn wakeup_interval(&self) -> Duration {
+        self.progress_timeout / WAKEUPS_PER_TIMEOUT
+    }
+
+    /// Schedules a wake-up on the way to the next deadline, unless one is pending or all detectors
     /// are idle. Handling a wake-up schedules the next.
     fn schedule_wakeup(&self, state: &mut EnsembleState) {
         if state.next_wakeup.is_some() {
@@ -125,7 +141,8 @@ impl EnsembleActor {
         state.next_wakeup = state.gather.next_deadline();
         let Some(due) = state.next_wakeup else { return };
 
-        let delay = due.saturating_sub(self.clock.now()) + DEADLINE_MARGIN;
+        let delay =
+            due.saturating_sub(self.clock.now()).min(self.wakeup_interval()) + DEADLINE_MARGIN;
         let inbox = state.inbox.clone();
         platform::task::spawn(async move {
             tokio::time::sleep(delay).await;
@@ -196,6 +213,7 @@ impl Actor for EnsembleActor {
             ensemble: Ensemble::new(self.budget),
             parts: BTreeMap::new(),
             next_wakeup: None,
+            stepped_at: self.clock.now(),
             inbox,
             status: EnsembleStatus::default(),
         })

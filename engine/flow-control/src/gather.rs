@@ -15,12 +15,16 @@
 use crate::breaker::{BreakerConfig, BreakerMetrics, CallOutcome, CircuitBreaker, Permit};
 use domain::mutants::{Mutant, is_live};
 use domain::verdict::Absence;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 /// The number of consecutive timeouts that trips a voter's breaker. Each one delays batches and
 /// abandons a thread that may keep using a CPU. A single timeout may be the host's fault.
 const MAX_CONSECUTIVE_TIMEOUTS: u32 = 2;
+
+/// The pauses of the process for which one wait starts over. Under a CPU quota, which pauses a
+/// process every 100 ms, a voter that is really stuck is thus late after two seconds.
+const MAX_EXCUSED_PAUSES: u32 = 20;
 
 /// An input to a [`Gather`].
 #[derive(Debug)]
@@ -37,6 +41,8 @@ pub enum GatherInput<K, T> {
     Down { voter: K },
     /// Checks for late voters.
     Tick,
+    /// The whole process has just been paused, so the voters had no chance to respond.
+    Paused,
 }
 
 /// An effect that the caller must execute for a [`Gather`].
@@ -73,6 +79,8 @@ pub struct Gather<K, T> {
     last_progress: BTreeMap<K, Duration>,
     /// The number of timeouts of each voter since its last response.
     timeouts: BTreeMap<K, u32>,
+    /// The pauses that each voter was excused for since its last response or timeout.
+    excused_pauses: BTreeMap<K, u32>,
 }
 
 impl<K: Copy + Ord, T> Gather<K, T> {
@@ -87,6 +95,7 @@ impl<K: Copy + Ord, T> Gather<K, T> {
             breakers: BTreeMap::new(),
             last_progress: BTreeMap::new(),
             timeouts: BTreeMap::new(),
+            excused_pauses: BTreeMap::new(),
         }
     }
 
@@ -130,6 +139,7 @@ impl<K: Copy + Ord, T> Gather<K, T> {
             }
             GatherInput::Down { voter } => self.fail_pending(now, voter, Absence::Down),
             GatherInput::Tick => self.tick(now, out),
+            GatherInput::Paused => self.excuse_pause(now),
         }
 
         while let Some(done) = self.pending.pop_front_if(|batch| batch.outstanding.is_empty()) {
@@ -181,6 +191,7 @@ impl<K: Copy + Ord, T> Gather<K, T> {
             return;
         };
         self.timeouts.remove(&voter);
+        self.excused_pauses.remove(&voter);
 
         let outcome = if result.is_ok() { CallOutcome::Success } else { CallOutcome::Failure };
         // The time that the batch spent behind earlier ones does not make this call slow.
@@ -205,6 +216,17 @@ impl<K: Copy + Ord, T> Gather<K, T> {
         self.last_progress.insert(voter, now);
     }
 
+    fn excuse_pause(&mut self, now: Duration) {
+        let awaited: BTreeSet<K> = self.waiting_since().map(|(voter, _)| voter).collect();
+        for voter in awaited {
+            let pauses = self.excused_pauses.entry(voter).or_default();
+            if *pauses < MAX_EXCUSED_PAUSES {
+                *pauses += 1;
+                self.last_progress.insert(voter, now);
+            }
+        }
+    }
+
     /// Abandons the voters that are late.
     fn tick(&mut self, now: Duration, out: &mut Vec<GatherEffect<K, T>>) {
         if is_live(Mutant::LateVotersWaitedFor) {
@@ -220,6 +242,7 @@ impl<K: Copy + Ord, T> Gather<K, T> {
 
         for voter in late {
             self.fail_pending(now, voter, Absence::Late);
+            self.excused_pauses.remove(&voter);
 
             let times = self.timeouts.entry(voter).or_default();
             *times += 1;
@@ -254,6 +277,21 @@ mod tests {
                 if let GatherEffect::Completed { ticket, .. } = e { Some(*ticket) } else { None }
             })
             .collect()
+    }
+
+    #[test]
+    fn paused_process_excuses_a_voter_for_a_bounded_time() {
+        let mut gather = gather();
+        let mut out = Vec::new();
+        gather.step(ms(0), GatherInput::Submit { ticket: 1, voters: vec![1] }, &mut out);
+
+        for pause in 1..=u64::from(MAX_EXCUSED_PAUSES) + 1 {
+            assert!(completed(&out).is_empty(), "{pause}");
+            gather.step(ms(100 * pause), GatherInput::Paused, &mut out);
+            gather.step(ms(100 * pause), GatherInput::Tick, &mut out);
+        }
+
+        assert_eq!(completed(&out), [1]);
     }
 
     #[test]
