@@ -30,6 +30,10 @@ pub const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// its log may still write to the old file.
 pub const GRACE_POLLS: u32 = 5;
 
+/// Idle polls, ten minutes' worth, for which a writer may take to reopen its log. It has not done
+/// so while the new file is empty. For as long again, a file that was left is watched for growth.
+const LATE_WRITER_POLLS: u32 = 3_000;
+
 /// Files opened per poll before yielding to the caller.
 const MAX_OPENS_PER_POLL: usize = 4;
 
@@ -52,12 +56,26 @@ pub enum Step {
     Data(usize),
     /// Nothing new; wait [`POLL_INTERVAL`].
     Idle,
-    /// The file is missing or unreadable, for the given reason. Wait [`POLL_INTERVAL`].
+    /// The log cannot be read, or not all of it, for the given reason. Wait [`POLL_INTERVAL`].
     Waiting(String),
     /// The segment has ended, so an unterminated last line is complete. Poll again immediately.
     /// `gap` is the reason data may be lost: the file was truncated or deleted without a copy, or a
     /// compressed file is corrupt.
     NextSegment { gap: Option<String> },
+}
+
+/// A rotated file that was read to its end.
+struct LeftFile {
+    file: File,
+    length: u64,
+    polls: u32,
+}
+
+impl LeftFile {
+    fn new(finished: &OpenFile) -> Option<Self> {
+        let file = finished.segment.file.as_ref()?.try_clone().ok()?;
+        Some(Self { file, length: finished.offset, polls: 0 })
+    }
 }
 
 /// Follows a log indefinitely, across rotations.
@@ -72,6 +90,7 @@ pub struct Follower {
     queued: Option<LogFile>,
     /// The file that precedes `queued`. It stays open so that its inode is not reused.
     finished: Option<OpenFile>,
+    left: Option<LeftFile>,
     /// The reason for a gap that the next poll reports.
     gap: Option<String>,
     /// The last time at which the whole log had been read, by the clock that dates files.
@@ -90,6 +109,7 @@ impl Follower {
             next: 0,
             queued: None,
             finished: None,
+            left: None,
             gap: None,
             caught_up_at: UNIX_EPOCH,
         }
@@ -309,7 +329,7 @@ impl Follower {
         if matches!(LogFile::at(&self.path), Ok(Some(file)) if file.id == current.segment.id) {
             current.idle_polls = 0;
             self.caught_up_at = SystemTime::now();
-            return Ok(Step::Idle);
+            return Ok(self.check_left_file());
         }
 
         // Only a newer file ends this one, so the grace period starts when one appears.
@@ -319,7 +339,12 @@ impl Follower {
 
         let Some(current) = &mut self.current else { return Ok(Step::Idle) };
         current.idle_polls = if next.is_some() { current.idle_polls.saturating_add(1) } else { 0 };
-        let is_in_grace_period = !compressed && current.idle_polls < GRACE_POLLS;
+        let is_unused = |file: &LogFile| {
+            file.path == self.path && file.path.metadata().is_ok_and(|meta| meta.len() == 0)
+        };
+        let grace =
+            if next.as_ref().is_some_and(is_unused) { LATE_WRITER_POLLS } else { GRACE_POLLS };
+        let is_in_grace_period = !compressed && current.idle_polls < grace;
         if next.is_none() {
             self.caught_up_at = SystemTime::now();
             return Ok(Step::Idle);
@@ -328,9 +353,24 @@ impl Follower {
             return Ok(Step::Idle);
         }
 
+        self.left = LeftFile::new(current);
         self.queued = next;
         self.finished = self.current.take();
         Ok(Step::NextSegment { gap: None })
+    }
+
+    /// Reports a second writer that still uses the previous file.
+    fn check_left_file(&mut self) -> Step {
+        let Some(left) = &mut self.left else { return Step::Idle };
+        let has_grown = left.file.metadata().is_ok_and(|meta| meta.len() > left.length);
+        left.polls += 1;
+        if has_grown || left.polls >= LATE_WRITER_POLLS {
+            self.left = None;
+        }
+
+        let reason = "a second program still writes to the rotated file, and those lines are not \
+            read; make it reopen its log, or rotate with `copytruncate`";
+        if has_grown { Step::Waiting(reason.into()) } else { Step::Idle }
     }
 
     /// Returns the file after `own` in the chain, if any.

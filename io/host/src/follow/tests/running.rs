@@ -294,3 +294,25 @@ fn read_by_path_is_discarded_after_a_concurrent_rotation() {
     assert_eq!(raced, None);
     assert_eq!(segment.with_current_path(read), Some(content));
 }
+
+#[test]
+fn rotated_file_is_read_until_its_writer_reopens_the_log() {
+    let mut fixture = Fixture::new();
+    let mut follower = fixture.follower();
+    let mut poll_for_five_seconds = |fixture: &mut Fixture| {
+        for _ in 0..25 {
+            follower.poll(&mut fixture.received).unwrap();
+        }
+    };
+
+    fixture.write(1);
+    poll_for_five_seconds(&mut fixture);
+    fixture.rotate();
+    fixture.write(0);
+    poll_for_five_seconds(&mut fixture);
+    fixture.write_to("conn.log.1", 1);
+    fixture.write(1);
+    poll_for_five_seconds(&mut fixture);
+
+    assert_eq!(fixture.received, fixture.written);
+}
