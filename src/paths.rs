@@ -5,7 +5,9 @@ use host::{WalkResult, walk};
 use models::bundle::Bundle;
 use rules::LoadProblem;
 use standalone::{RejectedInput, RunInput};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 use unpacking::{Source, Unpacked};
 
 /// Readable inputs, each with its size if known.
@@ -41,6 +43,30 @@ pub fn find_logs(paths: &[PathBuf], follow: bool) -> Result<ExpandedInputs> {
         eprintln!("watchfire: {name}: {reason}");
     }
     Ok((inputs, problems))
+}
+
+/// Finds the logs that appear under followed paths, such as the file of a new day.
+pub struct NewLogs {
+    paths: Vec<PathBuf>,
+    known: BTreeSet<String>,
+}
+
+impl NewLogs {
+    /// The time between two scans.
+    pub const INTERVAL: Duration = Duration::from_secs(2);
+
+    pub fn new(paths: &[PathBuf], known: &Inputs) -> Self {
+        let known = known.iter().map(|input| input.location.to_string()).collect();
+        Self { paths: paths.to_vec(), known }
+    }
+
+    /// Returns the logs that no earlier scan has found.
+    pub fn scan(&mut self) -> Inputs {
+        let (walked, _rotated) = host::walk_followable(&self.paths);
+        let (mut inputs, _problems) = expand(walked);
+        inputs.retain(|input| self.known.insert(input.location.to_string()));
+        inputs
+    }
 }
 
 /// Fails with "nothing to `verb`" and the reason if `paths` have yielded no `inputs`.

@@ -255,8 +255,13 @@ fn prepare(arguments: &Arguments) -> Result<(RunRequest, bool)> {
     let rules = load_rules(&arguments.rules, shipped, local_rules, parsers, indicators, context)?;
 
     let state = (!arguments.no_state).then(|| paths::state_file(arguments.state.clone()));
+    let mut new_logs = paths::NewLogs::new(&arguments.paths, &inputs);
+    let scan = Box::new(move || new_logs.scan());
     let request = RunRequest {
         problems,
+        new_logs: arguments
+            .follow
+            .then_some(standalone::LogFinder { interval: paths::NewLogs::INTERVAL, scan }),
         follow,
         listeners: listeners(&arguments.listen)?,
         options: arguments.dates.options_with(rules.parsers().clone()),

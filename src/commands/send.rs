@@ -18,6 +18,7 @@ use shipper::adapters::positions::PositionStore;
 use shipper::{LogShipper, ShipOutcome, ShipReport, ShipperConfig};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::pin::pin;
 use std::process::ExitCode;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -146,7 +147,11 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let runtime = crate::runtime()?;
     let result: Result<ExitCode> = runtime.block_on(async {
         let stopped = crate::commands::detect::shutdown_channel();
-        let code = send_all(arguments, inputs, stopped.clone()).await?;
+        let code = if arguments.follow && arguments.source.is_none() {
+            follow_all(arguments, inputs, stopped.clone()).await?
+        } else {
+            send_all(arguments, inputs, stopped.clone()).await?
+        };
         if *stopped.borrow() && !arguments.follow {
             eprintln!("watchfire: interrupted; run the same command again to resume");
             return Ok(ExitCode::from(exit::INTERRUPTED));
@@ -159,6 +164,37 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let code = result?;
     // With `--follow`, a missing file may appear later.
     Ok(if problems.is_empty() || arguments.follow { code } else { exit::FAILED.into() })
+}
+
+/// Follows the logs, and starts over from the stored positions whenever there is a new one.
+async fn follow_all(
+    arguments: &Arguments,
+    mut inputs: Inputs,
+    mut stopped: watch::Receiver<bool>,
+) -> Result<ExitCode> {
+    let mut new_logs = paths::NewLogs::new(&arguments.paths, &inputs);
+    loop {
+        let (stop, is_stopping) = watch::channel(false);
+        let mut sending = pin!(send_all(arguments, inputs.clone(), is_stopping));
+        let added = loop {
+            tokio::select! {
+                code = &mut sending => return code,
+                _ = stopped.changed() => break Vec::new(),
+                () = tokio::time::sleep(paths::NewLogs::INTERVAL) => {}
+            }
+            let added = new_logs.scan();
+            if !added.is_empty() {
+                break added;
+            }
+        };
+
+        stop.send_replace(true);
+        let code = sending.await?;
+        if added.is_empty() || *stopped.borrow() {
+            return Ok(code);
+        }
+        inputs.extend(added);
+    }
 }
 
 async fn send_all(

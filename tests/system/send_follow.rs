@@ -3,7 +3,9 @@
 
 use crate::follow::writer;
 use crate::os::signal;
-use crate::support::command::{run, text, wait_for_exit, watchfire};
+use crate::support::cluster::Cluster;
+use crate::support::command::{ChildGuard, run, text, wait_for_exit, watchfire};
+use crate::support::logs::failure;
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
 use crate::support::scenarios::send::scored_events;
@@ -94,4 +96,34 @@ fn follow_survives_rotation_kills_and_node_loss() {
         scored_events(dir, &["eu-1", "eu-3"], |source| source.contains("conn.log")),
         written.lines + 1
     );
+}
+
+#[test]
+fn log_of_a_new_day_is_followed_without_a_restart() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+
+    for (command, address) in [("send", "203.0.113.8"), ("detect", "203.0.113.9")] {
+        let logs = dir.join(command);
+        std::fs::create_dir(&logs).unwrap();
+        let attack = |source: &str| (0..100).map(|secs| failure(secs, source)).collect::<String>();
+        let is_reported = |source: &str| match command {
+            "send" => cluster.run("findings list").contains(source),
+            _ => std::fs::read_to_string(dir.join("found.ndjson"))
+                .is_ok_and(|found| found.contains(source)),
+        };
+
+        let earlier = address.replace("203.0.113", "198.51.100");
+        std::fs::write(logs.join("auth-2026-01-04.log"), attack(&earlier)).unwrap();
+        let mut follow = watchfire(dir);
+        follow.args([command, "--follow", command]).stdout(Stdio::null()).stderr(Stdio::null());
+        if command == "detect" {
+            follow.args(["--output", "found.ndjson"]);
+        }
+        let _child = ChildGuard(follow.spawn().unwrap());
+        until("the first log is read", || is_reported(&earlier).then_some(()));
+
+        std::fs::write(logs.join("auth-2026-01-05.log"), attack(address)).unwrap();
+        until("the new log is read", || is_reported(address).then_some(()));
+    }
 }

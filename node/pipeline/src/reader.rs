@@ -105,10 +105,15 @@ pub struct InputSummary {
 /// Opens an input lazily.
 pub type InputOpener = Box<dyn FnOnce() -> Result<Input, (String, Error)> + Send>;
 
+/// Returns the inputs that have appeared since its last call. It limits its own pace.
+pub type InputScanner = Box<dyn FnMut() -> Vec<InputOpener> + Send>;
+
 /// Merges the inputs of a run and feeds them to the dispatcher.
 pub struct InputReader {
     /// The times of the events to dispatch.
     pub period: RangeInclusive<Timestamp>,
+    /// Adds inputs to those that are followed.
+    pub scanner: Option<InputScanner>,
     inputs: Vec<Input>,
     waiting: VecDeque<InputOpener>,
     finished: Vec<InputSummary>,
@@ -135,6 +140,7 @@ impl InputReader {
         let last_barrier = clock.now();
         Self {
             period: Timestamp::from_micros(i64::MIN)..=Timestamp::from_micros(i64::MAX),
+            scanner: None,
             inputs: Vec::new(),
             waiting: inputs.into(),
             finished: Vec::new(),
@@ -283,6 +289,10 @@ impl InputReader {
 
     /// Opens waiting inputs up to the limit. One that fails to open is recorded as finished.
     fn open(&mut self) {
+        if let Some(scan) = &mut self.scanner {
+            self.waiting.extend(scan());
+        }
+
         // Followed inputs never end, so they are all opened at once.
         while self.inputs.len() < MAX_MERGED_INPUTS || !self.dispatcher.wait_for_models {
             let Some(open) = self.waiting.pop_front() else { break };

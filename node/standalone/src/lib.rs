@@ -11,8 +11,11 @@
 
 mod adapters;
 pub mod bench;
+mod new_logs;
 mod outlines;
 mod report_builder;
+
+pub use new_logs::LogFinder;
 
 pub use adapters::timeline::TimelineFile;
 pub use outlines::Outlines;
@@ -127,6 +130,8 @@ pub struct RunRequest {
     pub problems: Vec<RejectedInput>,
     /// Whether to follow the inputs as they grow.
     pub follow: bool,
+    /// Finds further logs to follow.
+    pub new_logs: Option<LogFinder>,
     pub options: parsers::DecoderOptions,
     /// Known-good logs to train on first.
     pub baseline: Vec<InputLocation>,
@@ -171,6 +176,7 @@ impl RunRequest {
             listeners: Vec::new(),
             problems: Vec::new(),
             follow: false,
+            new_logs: None,
             options: parsers::DecoderOptions::default(),
             baseline: Vec::new(),
             bundle: None,
@@ -251,6 +257,7 @@ pub async fn run(
 
     let deps = pipeline_deps(&request, &recorder, &models, bundle_store, labels, restored, &clock);
     let networks = Arc::clone(&deps.internal_networks);
+    let scanner = new_logs::scanner(&mut request, store.clone(), &deps.sources, &clock);
     let node = supervision_tree::start(deps).await.map_err(|e| Error::Start(e.to_string()))?;
     let reading = Observed::new(Arc::clone(&clock), reader::ReadProgress::default());
     watcher(RunHandles {
@@ -273,6 +280,7 @@ pub async fn run(
     );
     let inputs = openers(&mut request, store.as_deref())?;
     let mut inputs = InputReader::new(inputs, dispatcher, Arc::clone(&clock), reading.clone());
+    inputs.scanner = scanner;
     inputs.period = request.period.from..=request.period.to;
     let (mut totals, node) = dispatch_all(&mut inputs, node, stop).await?;
     node.stop().await;
