@@ -112,3 +112,29 @@ class Session(socketserver.StreamRequestHandler):
 
         assert self.is_authenticated
         return self.forward(request)
+
+
+class Relay(socketserver.ThreadingTCPServer):
+    """One address for several mock clusters in turn, because a mock cannot delete messages."""
+
+    daemon_threads = True
+
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), Relayed)
+        self.address = f"127.0.0.1:{self.server_address[1]}"
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def switch_to(self, brokers: Brokers) -> None:
+        brokers.call("broker_set_host_port", 1, b"127.0.0.1", self.server_address[1])
+        self.broker = tuple(brokers.addresses[0].split(":"))
+
+
+class Relayed(socketserver.StreamRequestHandler):
+    def handle(self) -> None:
+        broker = self.server.broker
+        with socket.create_connection(broker) as upstream:
+            stream = upstream.makefile("rwb")
+            while (request := read_frame(self.rfile)) and broker == self.server.broker:
+                stream.write(sized(request))
+                stream.flush()
+                self.wfile.write(sized(read_frame(stream)))

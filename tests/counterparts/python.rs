@@ -37,6 +37,7 @@ python_tests! {
     kafka_and_s3,
     bucket,
     kafka_faults,
+    kafka_history,
     delivery_order,
     notification_channels,
     declared_programs,

@@ -8,6 +8,7 @@
 //! the returned time. The `sink` has records analyzed, and reports problems to operators.
 
 mod batches;
+mod history;
 
 pub use crate::adapters::kafka::KafkaConfig;
 
@@ -17,9 +18,10 @@ use crate::poller::{self, PolledSource, PollerDeps, Sink};
 use actors::service::Service;
 use actors::supervise::member_names;
 use bytes::Bytes;
+use history::{History, Mark};
 use platform::task::spawn_blocking;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -47,6 +49,39 @@ struct Cursor {
     generation: u32,
     /// The bytes of the stream before that message.
     bytes: u64,
+    #[serde(default, rename = "read", skip_serializing_if = "Option::is_none")]
+    history: Option<History>,
+    /// Whether the partition was truncated, and the batches that were read before are being passed.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_skipping: bool,
+}
+
+impl Cursor {
+    const fn new(next: i64, generation: u32) -> Self {
+        Self { next, generation, bytes: 0, history: None, is_skipping: false }
+    }
+
+    /// Passes the batches in `response` that were read before a truncation.
+    fn skip_known(&mut self, response: &Bytes) {
+        let Some(history) = self.history.filter(|_| self.is_skipping) else { return };
+        for batch in batches::headers(response.clone()) {
+            if !history.has_read(&batch) {
+                *self = Self::new(self.next, self.generation);
+                return;
+            }
+            self.next = self.next.max(batch.end);
+        }
+    }
+
+    /// Moves past the `messages` that were read from `response`.
+    fn advance(&mut self, messages: &batches::Messages, response: Bytes) {
+        let offsets = self.next + 1..=messages.next;
+        for batch in batches::headers(response).filter(|batch| offsets.contains(&batch.end)) {
+            self.history = Some(History::extended(self.history, &batch));
+        }
+        self.next = messages.next;
+        self.bytes += messages.lines.len() as u64;
+    }
 }
 
 /// Returns one actor per topic.
@@ -113,6 +148,8 @@ struct Session {
     is_idle: bool,
     /// The time at which each partition last advanced.
     advanced_at: BTreeMap<i32, Instant>,
+    /// The partitions that advanced in the last round. Any other may have been replaced since.
+    flowing: BTreeSet<i32>,
     /// The time of the next warning, while any partition fails.
     warn_at: Option<Instant>,
 }
@@ -124,6 +161,7 @@ impl Session {
             reopen_at: Instant::now() + REOPEN_INTERVAL,
             is_idle: false,
             advanced_at: BTreeMap::new(),
+            flowing: BTreeSet::new(),
             warn_at: None,
         }
     }
@@ -137,7 +175,7 @@ impl Session {
         let mut failures = Failures::new();
         for (id, offset) in self.topic.offsets(partitions, start).await {
             match offset {
-                Ok(next) => _ = cursors.insert(id, Cursor { next, generation: 0, bytes: 0 }),
+                Ok(next) => _ = cursors.insert(id, Cursor::new(next, 0)),
                 Err(error) => _ = failures.insert(id, error),
             }
         }
@@ -169,21 +207,82 @@ impl Session {
             }
         }
 
-        self.is_idle = true;
-        for (id, cursor) in analyze(fetched, cursors, sink).await? {
-            if cursors.insert(id, cursor) != Some(cursor) {
-                self.advanced_at.insert(id, Instant::now());
-                self.is_idle = false;
+        // An offset means nothing if the partition was replaced, whether or not it exists there.
+        let resumed =
+            fetched.keys().filter(|id| !self.flowing.contains(id) && !cursors[id].is_skipping);
+        let resumed: Vec<i32> = resumed.copied().collect();
+        for (id, is_replaced) in self.check_marks(&resumed, cursors, |history| history.last).await {
+            if !matches!(is_replaced, Ok(false)) {
+                fetched.remove(&id);
             }
-        }
-
-        for (id, earliest) in self.topic.offsets(&out_of_range, StartOffset::Earliest).await {
-            match earliest {
-                Ok(earliest) => _ = cursors.insert(id, jump(id, cursors[&id], earliest, sink)),
+            match is_replaced {
+                Ok(true) => out_of_range.push(id),
+                Ok(false) => {}
                 Err(error) => _ = failures.insert(id, error),
             }
         }
+
+        self.flowing.clear();
+        for (id, cursor) in analyze(fetched, cursors, sink).await? {
+            if cursors.insert(id, cursor) != Some(cursor) {
+                self.advanced_at.insert(id, Instant::now());
+                self.flowing.insert(id);
+            }
+        }
+        self.is_idle = self.flowing.is_empty();
+
+        failures.extend(self.reposition(&out_of_range, cursors, sink).await);
         Ok(failures)
+    }
+
+    /// Returns for each partition with a history whether it has another batch at a `mark`, or ends
+    /// before it. An expired mark counts as unchanged.
+    async fn check_marks(
+        &mut self,
+        partitions: &[i32],
+        cursors: &Cursors,
+        mark: fn(History) -> Mark,
+    ) -> BTreeMap<i32, Result<bool, PartitionError>> {
+        let marks: BTreeMap<i32, Mark> =
+            partitions.iter().filter_map(|id| Some((*id, mark(cursors[id].history?)))).collect();
+
+        let mut results = BTreeMap::new();
+        // One at a time, because a broker returns a large batch only for the first partition.
+        for (id, mark) in marks {
+            let mut response = self.topic.fetch(&[id], |_| mark.offset(), Duration::ZERO).await;
+            let result = match response.remove(&id).unwrap_or(Err(PartitionError::NoLeader)) {
+                Ok(batches) if !batches.is_empty() => Ok(mark.is_contradicted_by(batches)),
+                Ok(_) | Err(PartitionError::OffsetOutOfRange) => {
+                    let mut ends = self.topic.offsets(&[id], StartOffset::Latest).await;
+                    let end = ends.remove(&id).unwrap_or(Err(PartitionError::NoLeader));
+                    end.map(|end| end <= mark.offset())
+                }
+                Err(error) => Err(error),
+            };
+            results.insert(id, result);
+        }
+        results
+    }
+
+    /// Finds the place at which to continue in partitions that have lost the cursor's.
+    async fn reposition(
+        &mut self,
+        partitions: &[i32],
+        cursors: &mut Cursors,
+        sink: Sink<'_>,
+    ) -> Failures {
+        let mut recreated = self.check_marks(partitions, cursors, |history| history.first).await;
+        let mut failures = Failures::new();
+        for (id, earliest) in self.topic.offsets(partitions, StartOffset::Earliest).await {
+            // Without a history, reading everything again is better than skipping anything.
+            match (earliest, recreated.remove(&id).unwrap_or(Ok(true))) {
+                (Ok(earliest), Ok(is_recreated)) => {
+                    cursors.insert(id, jump(id, cursors[&id], earliest, is_recreated, sink));
+                }
+                (Err(error), _) | (_, Err(error)) => _ = failures.insert(id, error),
+            }
+        }
+        failures
     }
 
     /// Warns about partitions that keep failing. Fails if all do, so that another node can try.
@@ -221,13 +320,16 @@ async fn analyze(
     let share = ENOUGH_BYTES / fetched.len().max(1);
     let mut decoded = Vec::new();
     for (partition, response) in fetched {
-        let cursor = cursors[&partition];
-        let decoding = spawn_blocking(move || batches::read(response, cursor.next, share));
-        decoded.push((partition, cursor, decoding.await.map_err(|error| error.to_string())?));
+        let mut cursor = cursors[&partition];
+        cursor.skip_known(&response);
+        let batches = response.clone();
+        let decoding = spawn_blocking(move || batches::read(batches, cursor.next, share));
+        let messages = decoding.await.map_err(|error| error.to_string())?;
+        decoded.push((partition, cursor, response, messages));
     }
 
     let mut streams = Vec::new();
-    for (partition, cursor, messages) in
+    for (partition, cursor, _, messages) in
         decoded.iter().filter(|(.., messages)| !messages.lines.is_empty())
     {
         let stream = format!("{}/{partition}#{}", sink.deps.source, cursor.generation);
@@ -238,7 +340,7 @@ async fn analyze(
     }
 
     let mut advanced = Cursors::new();
-    for (partition, cursor, messages) in decoded {
+    for (partition, mut cursor, response, messages) in decoded {
         for (offsets, error) in &messages.skipped {
             sink.report(&format!(
                 "skipped offsets {} to {} of partition {partition}, because {error}",
@@ -246,20 +348,38 @@ async fn analyze(
                 offsets.end - 1
             ));
         }
-        let bytes = cursor.bytes + messages.lines.len() as u64;
-        advanced.insert(partition, Cursor { next: messages.next, bytes, ..cursor });
+        cursor.advance(&messages, response);
+        advanced.insert(partition, cursor);
     }
     Ok(advanced)
 }
 
-/// Continues at the earliest message of a partition that no longer has the next offset.
-fn jump(partition: i32, cursor: Cursor, earliest: i64, sink: Sink<'_>) -> Cursor {
-    sink.report(&match earliest.saturating_sub(cursor.next) {
-        missed @ 1.. => format!(
+/// Returns the cursor for a partition that no longer has the next offset, or has another message
+/// there.
+fn jump(
+    partition: i32,
+    cursor: Cursor,
+    earliest: i64,
+    is_recreated: bool,
+    sink: Sink<'_>,
+) -> Cursor {
+    let restarted = Cursor::new(earliest, cursor.generation + 1);
+    let missed = earliest.saturating_sub(cursor.next);
+    if missed > 0 {
+        sink.report(&format!(
             "{missed} messages of partition {partition} expired before they were read; raise the \
              topic's retention"
-        ),
-        _ => format!("partition {partition} was recreated or truncated; reading it from its start"),
-    });
-    Cursor { next: earliest, generation: cursor.generation + 1, bytes: 0 }
+        ));
+        return restarted;
+    }
+
+    let Some(history) = cursor.history.filter(|_| !is_recreated) else {
+        sink.report(&format!(
+            "partition {partition} was recreated or truncated; reading it from its start"
+        ));
+        return restarted;
+    };
+    sink.report(&format!("partition {partition} was truncated; continuing with its new messages"));
+    let next = earliest.max(history.first.offset() + 1);
+    Cursor { next, history: Some(history), is_skipping: true, ..restarted }
 }

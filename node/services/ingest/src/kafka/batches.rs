@@ -4,6 +4,8 @@
 
 use crate::protocols::push_payload;
 use bytes::{Buf as _, Bytes};
+use domain::entity::hash_bytes;
+use domain::entropy::mix64;
 use kafka_protocol::records::{Compression, RecordBatchDecoder};
 use std::borrow::Cow;
 use std::io::Read;
@@ -13,7 +15,11 @@ use std::ops::Range;
 const PREFIX_BYTES: usize = 12;
 // Byte offsets of fields in a batch's header, and the header's size.
 const VERSION_AT: usize = 16;
+const LEADER_EPOCH_AT: usize = 12;
 const LAST_OFFSET_DELTA_AT: usize = 23;
+const MAX_TIMESTAMP_AT: usize = 35;
+const PRODUCER_AT: usize = 43;
+const RECORD_COUNT_AT: usize = 57;
 const HEADER_BYTES: usize = 61;
 
 /// The format since Kafka 0.11.
@@ -70,6 +76,39 @@ pub fn read(mut response: Bytes, from: i64, enough_bytes: usize) -> Messages {
         messages.next = end;
     }
     messages
+}
+
+/// The facts about a batch that need no decompression.
+#[derive(Clone, Copy, Debug)]
+pub struct BatchHeader {
+    pub start: i64,
+    pub end: i64,
+    pub leader_epoch: i32,
+    pub max_timestamp: i64,
+    /// Tells the batch from another one at its offsets. A batch from which compaction has removed
+    /// records has none, because its times may have changed.
+    pub fingerprint: Option<u32>,
+}
+
+/// Returns the headers of the whole batches in a response.
+pub fn headers(mut response: Bytes) -> impl Iterator<Item = BatchHeader> {
+    let batches = std::iter::from_fn(move || split_batch(&mut response));
+    let current =
+        batches.filter(|(batch, _)| batch.len() >= HEADER_BYTES && batch[VERSION_AT] == VERSION);
+    current.map(|(batch, end)| {
+        let max_timestamp = (&batch[MAX_TIMESTAMP_AT..]).get_i64();
+        let start = (&batch[..]).get_i64();
+        let is_whole =
+            i64::from((&batch[RECORD_COUNT_AT..]).get_i32()) == end.saturating_sub(start);
+        let identity = hash_bytes(&batch[PRODUCER_AT..RECORD_COUNT_AT]) ^ max_timestamp as u64;
+        BatchHeader {
+            start,
+            end,
+            leader_epoch: (&batch[LEADER_EPOCH_AT..]).get_i32(),
+            max_timestamp,
+            fingerprint: is_whole.then(|| mix64(identity) as u32),
+        }
+    })
 }
 
 /// Takes the next whole batch, and returns it with the offset after it.
