@@ -170,7 +170,7 @@ async fn build_exception(args: &AddArgs, findings: &FindingSource) -> Result<Exc
     let scope = match &args.finding {
         Some(id) => {
             let record = findings.get(&parse_finding_id(id)?).await?.record;
-            findings.exception_for(&record)?
+            findings.exception_for(&record).await?
         }
         None => Exception {
             host: args.host.clone(),
@@ -187,7 +187,7 @@ async fn build_exception(args: &AddArgs, findings: &FindingSource) -> Result<Exc
         by: platform::process::variable("USER").unwrap_or_default().into(),
         added,
         until: args.until.unwrap_or_else(|| added.plus_secs(args.length)),
-        filter: args.filter.clone(),
+        filter: args.filter.clone().or_else(|| scope.filter.clone()),
         ..scope
     })
 }

@@ -152,9 +152,16 @@ fn standalone_triage_shows_at_once_and_can_be_undone() {
 
     // One exception for each finding, although they are on two hosts.
     let count = page.field("findings").split(' ').count();
-    page.act("suppress", &[]);
+    let offered = page.html.split("name=\"exception\" value=\"").skip(1);
+    let ids: Vec<String> = offered.map(|rest| rest.split_once('"').unwrap().0.to_owned()).collect();
+    assert_eq!(ids.len(), count);
+
+    let all_but_one: Vec<_> = ids[1..].iter().map(|id| ("exception", id.as_str())).collect();
+    page.act("suppress", &all_but_one);
     page.assert_shows("next", &["Closed as expected"]);
-    assert!(admin.get("/exceptions").body.contains(&format!("<h1>{count} exceptions")));
+    let listed = admin.get("/exceptions").body;
+    assert!(listed.contains(&format!("<h1>{} exception", count - 1)), "{listed}");
+    assert!(listed.contains("where ParentImage:"), "{listed}");
     page.undo();
     assert!(admin.get("/exceptions").body.contains("<h1>No exceptions"));
 }

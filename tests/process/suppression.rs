@@ -31,6 +31,30 @@ fn exception_suppresses_finding_until_removed() {
 }
 
 #[test]
+fn proposed_exception_covers_only_the_same_actor_and_object() {
+    let dir = tempfile::tempdir().unwrap();
+    let dir = dir.path();
+    let findings_when_adding = |actor: &str, member: u32| {
+        let record = serde_json::json!({
+            "EventTime": "2026-01-05T08:00:00Z", "Hostname": "dc01", "Channel": "Security",
+            "EventID": 4728, "SubjectUserName": actor, "TargetUserName": "Domain Admins",
+            "TargetSid": "S-1-5-21-1-2-3-512", "MemberSid": format!("S-1-5-21-1-2-3-{member}"),
+        });
+        std::fs::write(dir.join("security.json"), format!("{record}\n")).unwrap();
+        json(dir, &["detect", "--quiet", "--json", "security.json"])["findings"].as_u64().unwrap()
+    };
+    assert_eq!(findings_when_adding("helpdesk", 1104), 1);
+
+    let listed = json(dir, &["findings", "list", "--state", "--output", "json"]);
+    let id = listed["threats"][0]["id"].as_str().unwrap();
+    output(dir, &["exceptions", "add", "--finding", id, "--reason", "a planned change"]);
+
+    assert_eq!(findings_when_adding("helpdesk", 1104), 0);
+    assert_eq!(findings_when_adding("intern", 1104), 1);
+    assert_eq!(findings_when_adding("helpdesk", 1105), 1);
+}
+
+#[test]
 fn stored_indicator_list_is_used_by_detect() {
     let dir = tempfile::tempdir().unwrap();
     let dir = dir.path();

@@ -1,9 +1,14 @@
 //! Operations on exceptions, which suppress known benign findings in `detect` or in a cluster.
 
+mod activity;
+
+pub use activity::activity_filter;
+
 use super::client::unexpected;
 use super::{CommitOutcome, Error, FindingSource, Gathered, NodeClient};
 use cluster::control::{ControlRequest, ControlResponse};
 use cluster::replication::{FindingQuery, ReplicatedFinding};
+use cluster::rpc;
 use coordination::control_log::Command;
 use datapath::protocol::message::{DataRequest, DataResponse};
 use detection::exceptions::{parse_network, propose, suppresses};
@@ -133,9 +138,19 @@ impl FindingSource {
         Ok(found)
     }
 
-    /// Returns the narrowest exception that would have suppressed a finding.
-    pub fn exception_for(&self, finding: &ReplicatedFinding) -> Result<Exception, Error> {
+    /// Returns an exception for a finding's entity and rules, whoever acted.
+    pub fn broad_exception_for(&self, finding: &ReplicatedFinding) -> Result<Exception, Error> {
         Ok(propose(&self.full_finding(finding)?))
+    }
+
+    /// Returns the narrowest exception that would have suppressed a finding's stored events.
+    pub async fn exception_for(&self, finding: &ReplicatedFinding) -> Result<Exception, Error> {
+        let Gathered { found, missing } = self.examples(finding.id).await?;
+        if found.is_empty() && !missing.is_empty() {
+            let reason = format!("cannot read the finding's events from {}", missing.join(", "));
+            return Err(rpc::Error::rejected(reason).into());
+        }
+        Ok(Exception { filter: activity_filter(&found), ..self.broad_exception_for(finding)? })
     }
 
     /// Adds the narrowest exception for each finding, unless it is already active. Returns those
@@ -144,7 +159,7 @@ impl FindingSource {
         let mut all = BTreeMap::new();
         for id in ids {
             let finding = self.get(&FindingRef::Id(*id)).await?.record;
-            let exception = self.exception_for(&finding)?;
+            let exception = self.exception_for(&finding).await?;
             all.insert(exception.id(), exception);
         }
 

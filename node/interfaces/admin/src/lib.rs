@@ -76,8 +76,8 @@ pub use datapath::receiver::accounting::LogType;
 pub use documents::{Distribution, Documents};
 pub use error::Error;
 pub use exceptions::{
-    DEFAULT_EXCEPTION_DAYS, EXPECTED_REASON, ExceptionPreview, ExceptionStatus, check_conditions,
-    now, validate_exception,
+    DEFAULT_EXCEPTION_DAYS, EXPECTED_REASON, ExceptionPreview, ExceptionStatus, activity_filter,
+    check_conditions, now, validate_exception,
 };
 pub use findings::{
     FailedUpdate, FindingSource, IncidentEvidence, ServedFinding, TriageResult, assignee,

@@ -117,9 +117,9 @@ pub async fn except(
         }
         let finding = parse_finding_id(finding).map_err(Problem::invalid)?;
         let record = api.findings.get(&finding).await?.record;
-        conditions = api.findings.exception_for(&record)?;
+        conditions = api.findings.exception_for(&record).await?;
     }
-    conditions.filter = non_empty(new.filter);
+    conditions.filter = non_empty(new.filter).or(conditions.filter);
 
     let until = added.plus_secs(f64::from(new.days) * SECS_PER_DAY);
     let exception =

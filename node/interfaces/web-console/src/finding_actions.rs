@@ -5,12 +5,13 @@
 
 use super::forms::{ActionPlan, ApiCall, Form, Plan};
 use crate::Console;
-use admin::{EXPECTED_REASON, assignee, label_of};
+use admin::{EXPECTED_REASON, activity_filter, assignee, label_of};
 use cluster::replication::ReplicatedFinding;
 use coordination::control_log::access::AuthenticatedCaller;
 use domain::exception::Exception;
 use domain::{Classification, FindingId};
 use formatting::plural;
+use futures_util::future::try_join_all;
 use pipeline::findings::view::status_name;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -91,49 +92,74 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
     if choice == "expected" {
         // The exceptions come first, so that the findings stay open if one is refused.
         let records: Vec<_> = records.into_values().collect();
-        calls.splice(..0, exception_calls(api, &records, EXPECTED_REASON).await?);
+        let proposed = proposed_exceptions(api, &records).await?;
+        calls.splice(..0, exception_calls(api, proposed, EXPECTED_REASON).await?);
     }
 
     let message = format!("{} {message}", plural(ids.len() as u64, "finding", "findings"));
     Ok(Plan { calls, message, undo })
 }
 
-/// Returns the exceptions that suppress `records`, each with a finding that it was proposed for.
-/// Findings that differ only by hour share one exception.
-pub fn proposed_exceptions<'a>(
+/// The findings of one exception whose events decide its filter.
+const MAX_EXAMINED_FINDINGS: usize = 4;
+
+/// An exception, with a finding that it was proposed for.
+pub type Proposal = (Exception, FindingId);
+
+/// Returns the exceptions that suppress `records`. Findings that differ only by hour share one.
+pub async fn proposed_exceptions(
     api: &Console,
-    records: impl Iterator<Item = &'a ReplicatedFinding>,
-) -> Result<Vec<(Exception, FindingId)>, String> {
-    let mut proposed = BTreeMap::new();
-    for record in records {
-        let exception = api.findings().exception_for(record).map_err(|error| error.to_string())?;
-        proposed.insert(exception.id(), (exception, record.id));
-        if proposed.len() > MAX_NEW_EXCEPTIONS {
+    records: &[&ReplicatedFinding],
+) -> Result<Vec<Proposal>, String> {
+    let mut groups = BTreeMap::new();
+    for &record in records {
+        let broad =
+            api.findings().broad_exception_for(record).map_err(|error| error.to_string())?;
+        groups.entry(broad.id()).or_insert_with(|| (broad, Vec::new())).1.push(record);
+        if groups.len() > MAX_NEW_EXCEPTIONS {
             return Err(format!(
                 "these findings need more than {MAX_NEW_EXCEPTIONS} exceptions; write one for \
                  their network or rule instead"
             ));
         }
     }
-    Ok(proposed.into_values().collect())
+
+    let proposals = groups.into_values().map(|(broad, members)| narrow(api, broad, members));
+    try_join_all(proposals).await
 }
 
-/// Returns the calls that suppress `records`. They leave out the exceptions that are already
+/// Limits an exception to the actors and objects in the events of its `findings`.
+async fn narrow(
+    api: &Console,
+    broad: Exception,
+    findings: Vec<&ReplicatedFinding>,
+) -> Result<Proposal, String> {
+    let mut examples = Vec::new();
+    for record in findings.iter().take(MAX_EXAMINED_FINDINGS) {
+        let loaded = api.examples(record).await.map_err(|error| error.to_string())?;
+        if loaded.found.is_empty() && !loaded.missing.is_empty() {
+            return Err(format!("cannot read the events from {}", loaded.missing.join(", ")));
+        }
+        examples.extend(loaded.found.iter().cloned());
+    }
+    Ok((Exception { filter: activity_filter(&examples), ..broad }, findings[0].id))
+}
+
+/// Returns the calls that add the `proposed` exceptions. They leave out those that are already
 /// active, which an undo would otherwise remove.
 pub async fn exception_calls(
     api: &Console,
-    records: &[&ReplicatedFinding],
+    mut proposed: Vec<Proposal>,
     reason: &str,
 ) -> Result<Vec<ApiCall>, String> {
-    let mut proposed = proposed_exceptions(api, records.iter().copied())?;
     let existing = api.findings().exceptions().await.map_err(|error| error.to_string())?.found;
     proposed.retain(|(new, _)| {
         existing.iter().all(|old| old.is_over || old.exception.id() != new.id())
     });
 
-    let body = |finding: FindingId| json!({ "finding": finding.to_string(), "reason": reason });
-    Ok(proposed
-        .into_iter()
-        .map(|(_, id)| ApiCall::new("POST", "/api/v1/exceptions", body(id)))
-        .collect())
+    let call = |(Exception { filter, .. }, finding): Proposal| {
+        let body = json!({ "finding": finding.to_string(), "filter": filter, "reason": reason });
+        ApiCall::new("POST", "/api/v1/exceptions", body)
+    };
+    Ok(proposed.into_iter().map(call).collect())
 }

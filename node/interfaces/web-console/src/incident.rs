@@ -16,6 +16,7 @@ mod triage;
 pub use loading::IncidentCache;
 pub use triage::assignable_users;
 
+use super::finding_actions::{Proposal, proposed_exceptions};
 use super::finding_cache::FindingSnapshot;
 use super::widgets::{badge, error_panel, incident_url, time_tag};
 use super::{Console, PageContent, PageRequest, responses};
@@ -56,6 +57,8 @@ struct Case<'a> {
     /// The findings that the buttons change, which are all open or all closed.
     selected: Vec<&'a ReplicatedFinding>,
     is_selection_closed: bool,
+    /// The exceptions that would suppress the selected findings.
+    exceptions: Result<Vec<Proposal>, String>,
     /// A standalone run has no pages for its rules.
     has_rule_pages: bool,
     can_search: bool,
@@ -94,6 +97,7 @@ impl<'a> Case<'a> {
             findings: findings.take(MAX_FINDINGS).collect(),
             selected: selected.take(MAX_FINDINGS).collect(),
             is_selection_closed: is_closed_part || incident.is_closed(),
+            exceptions: Ok(Vec::new()),
             has_rule_pages: api.findings().cluster().is_some(),
             can_search: api.findings().cluster().is_some()
                 && request.role.allows(coordination::roles::Permission::Search),
@@ -169,9 +173,12 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             return PageContent::unavailable("Incident", "incident", "Incident", panel);
         }
     };
-    let Some(case) = Case::new(api, request, &snapshot) else {
+    let Some(mut case) = Case::new(api, request, &snapshot) else {
         return not_found(request, &snapshot);
     };
+    if !case.is_selection_closed {
+        case.exceptions = proposed_exceptions(api, &case.selected).await;
+    }
 
     let detailed = case.detailed();
     let (loaded, steps, history, respond) = tokio::join!(

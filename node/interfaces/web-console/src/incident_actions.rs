@@ -2,7 +2,7 @@
 //!
 //! Each form becomes a plan: the API calls to make, a confirmation, and the calls that undo them.
 
-use super::finding_actions::{exception_calls, triage_call};
+use super::finding_actions::{exception_calls, proposed_exceptions, triage_call};
 use super::finding_cache::FindingSnapshot;
 use super::forms::{ActionPlan, ApiCall, Form, Plan};
 use super::incident::{MAX_FINDINGS, reason_label};
@@ -321,7 +321,13 @@ impl Submission<'_> {
     async fn suppress(&self) -> ActionPlan {
         let note = self.form.get("note").map(str::trim).filter(|note| !note.is_empty());
         let reason = format!("{} ({})", note.unwrap_or("expected activity"), self.incident.id);
-        let mut calls = exception_calls(self.api, &self.shown()?, &reason).await?;
+
+        let mut proposed = proposed_exceptions(self.api, &self.shown()?).await?;
+        // Only what the analyst has seen and left selected is added, even if new events have come.
+        let selected: Vec<&str> = self.form.all("exception").collect();
+        proposed.retain(|(exception, _)| selected.contains(&exception.id().to_string().as_str()));
+
+        let mut calls = exception_calls(self.api, proposed, &reason).await?;
         let added = plural(calls.len() as u64, "exception", "exceptions");
         let Plan { calls: closing, message, undo } = self.close(ClosingReason::Expected)?;
         calls.extend(closing);

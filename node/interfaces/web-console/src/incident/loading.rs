@@ -138,7 +138,7 @@ impl Console {
         Arc::clone(&self.api)
     }
 
-    pub(super) async fn examples(&self, record: &ReplicatedFinding) -> Loaded<Examples> {
+    pub(crate) async fn examples(&self, record: &ReplicatedFinding) -> Loaded<Examples> {
         let api = self.shared_api();
         let id = record.id;
         let policy = Policy::<Examples> {

@@ -5,7 +5,6 @@
 
 use super::loading::Loaded;
 use super::{Case, Related, panel, status_label};
-use crate::finding_actions::proposed_exceptions;
 use crate::widgets::{error_state, incident_url, not_allowed, time_tag};
 use crate::{Console, PageRequest};
 use admin::DEFAULT_EXCEPTION_DAYS;
@@ -17,9 +16,6 @@ use incidents::{
 };
 use maud::{Markup, html};
 use std::collections::BTreeSet;
-
-/// The number of proposed exceptions that are listed.
-const MAX_LISTED_EXCEPTIONS: usize = 8;
 
 /// The number of findings that the form for splitting lists.
 const MAX_SPLIT_CHOICES: usize = 30;
@@ -50,7 +46,7 @@ pub(super) fn form(case: &Case<'_>, id: &str, fields: &Markup) -> Markup {
 }
 
 /// Renders the buttons that change the status of the selected findings.
-fn status_fields(api: &Console, case: &Case<'_>) -> Markup {
+fn status_fields(case: &Case<'_>) -> Markup {
     let ids: Vec<String> = case.selected.iter().map(|finding| finding.id.to_string()).collect();
     let count = plural(case.selected.len() as u64, "finding", "findings");
     let is_contained = case.incident.contained_at.is_some();
@@ -74,7 +70,7 @@ fn status_fields(api: &Console, case: &Case<'_>) -> Markup {
                 "Mark as " @if is_contained { "not " } "contained"
             }
         }
-        @if !case.is_selection_closed { (closing(&count)) (suppression(api, case, &count)) }
+        @if !case.is_selection_closed { (closing(&count)) (suppression(case, &count)) }
     }
 }
 
@@ -113,7 +109,7 @@ pub(super) fn actions(api: &Console, case: &Case<'_>, related: &[Related<'_>]) -
                 } }
             }
             (form(case, "assign", &assignment(api, case)))
-            (form(case, "status", &status_fields(api, case)))
+            (form(case, "status", &status_fields(case)))
             (super::annotations::forms(case))
             details #merging {
                 summary { span { "Merge with another incident" } }
@@ -230,13 +226,12 @@ fn closing(count: &str) -> Markup {
 
 /// Renders the offer to close the selected findings and to add exceptions, which keep the same
 /// activity from being reported again. `count` is a phrase such as "3 findings".
-fn suppression(api: &Console, case: &Case<'_>, count: &str) -> Markup {
-    let proposed = proposed_exceptions(api, case.selected.iter().copied());
+fn suppression(case: &Case<'_>, count: &str) -> Markup {
     html! {
         details #suppressing {
             summary data-key="s" { span { "Suppress and close" } i { kbd { "s" } } }
 
-            @match proposed {
+            @match &case.exceptions {
                 Ok(all) => div.fields {
                     div.plan {
                         h3 {
@@ -244,11 +239,12 @@ fn suppression(api: &Console, case: &Case<'_>, count: &str) -> Markup {
                             (DEFAULT_EXCEPTION_DAYS) " days:"
                         }
                         ul {
-                            @for (exception, _) in all.iter().take(MAX_LISTED_EXCEPTIONS) {
-                                li { (visible(&exception.scope())) }
-                            }
-                            @if all.len() > MAX_LISTED_EXCEPTIONS {
-                                li { (all.len() - MAX_LISTED_EXCEPTIONS) " more" }
+                            @for (exception, _) in all {
+                                li { label {
+                                    input type="checkbox" name="exception"
+                                        value=(exception.id()) checked;
+                                    " " (visible(&exception.scope()))
+                                } }
                             }
                         }
                     }
