@@ -266,7 +266,8 @@ impl Experiment {
             let field = format!("workload {}", at + 1);
             workload.validate(&field)?;
             if self.workloads.iter().any(|other| workload.kind.excludes(other.kind)) {
-                let reason = "`containment` cannot be combined with `responses` or `attacks`";
+                let reason = "`containment` and `noise` cannot be combined with each other, \
+                              or with `responses` or `attacks`";
                 return Err(Error::invalid(format!("{field}.kind"), reason));
             }
         }

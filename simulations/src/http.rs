@@ -97,9 +97,13 @@ pub async fn call(
 
 /// Makes a cluster send its findings to a service.
 pub async fn add_webhook(cluster: &ClusterClient, url: &str) -> io::Result<()> {
-    let target = json!({ "kind": "webhook", "url": url, "secret": SECRET });
+    add_channel(cluster, "pager", json!({ "kind": "webhook", "url": url, "secret": SECRET })).await
+}
+
+/// Adds a notification channel, and waits until all nodes have it.
+pub async fn add_channel(cluster: &ClusterClient, name: &str, target: Value) -> io::Result<()> {
     // The flags permit a private address and HTTP without TLS.
     let channel = json!({ "target": target, "internal": true, "plain": true });
-    let added = cluster.put_channel("pager", serde_json::from_value(channel)?, "clients").await;
+    let added = cluster.put_channel(name, serde_json::from_value(channel)?, "clients").await;
     added.and(cluster.wait_for_documents().await).map(drop).map_err(io::Error::other)
 }

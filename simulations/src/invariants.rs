@@ -277,6 +277,7 @@ catalogue![
     whole_node::COMPLETE_SEARCH,
     whole_node::ARCHIVE_REPAIR,
     whole_node::BREAK_IN_REPORTED,
+    whole_node::BREAK_IN_AMID_NOISE,
     whole_node::TENANT_ISOLATION,
     whole_node::TENANT_FAIRNESS,
     whole_node::LASTING_ERASURE,
@@ -296,8 +297,8 @@ const DISK_INVARIANTS: &[&str] = &["E4", "R4"];
 /// Invariants about other features that the virtual world lacks: listeners, log bytes, models,
 /// playbooks, incidents and the other services of a node.
 const REAL_COMPONENT_INVARIANTS: &[&str] = &[
-    "R7", "M3", "A1", "A2", "P1", "P2", "P3", "P4", "I1", "I2", "I3", "S1", "S2", "N1", "Q1", "Q2",
-    "V1", "V2", "G1",
+    "R7", "M3", "A1", "A2", "P1", "P2", "P3", "P4", "I1", "I2", "I3", "S1", "S2", "N1", "N2", "Q1",
+    "Q2", "V1", "V2", "G1",
 ];
 
 /// Invariants checked in the in-process world. Those about active bundles are excluded, because all
@@ -305,7 +306,7 @@ const REAL_COMPONENT_INVARIANTS: &[&str] = &[
 const IN_PROCESS_INVARIANTS: &[&str] = &[
     "R1", "R2", "R3", "R4", "R6", "C3", "C4", "C5", "E1", "E2", "E3", "E4", "D1", "D2", "D3", "T1",
     "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "P4", "X1", "X2", "I1", "I2", "I3", "S1", "S2",
-    "N1", "Q1", "Q2", "V1", "V2", "G1",
+    "N1", "N2", "Q1", "Q2", "V1", "V2", "G1",
 ];
 
 const IN_PROCESS_GOALS: &[&str] = &[

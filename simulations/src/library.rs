@@ -19,6 +19,7 @@ pub const EXPERIMENTS: &[(&str, &str)] = &[
     ("lost-disk", include_str!("../experiments/lost-disk.toml")),
     ("maintenance", include_str!("../experiments/maintenance.toml")),
     ("narrow-link", include_str!("../experiments/narrow-link.toml")),
+    ("noise", include_str!("../experiments/noise.toml")),
     ("one-way-cut", include_str!("../experiments/one-way-cut.toml")),
     ("overload", include_str!("../experiments/overload.toml")),
     ("paused-leader", include_str!("../experiments/paused-leader.toml")),

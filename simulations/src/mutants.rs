@@ -22,6 +22,8 @@ pub struct MutantResult {
 /// Returns the name of the library's experiment that exercises the code of `mutant`.
 pub const fn experiment_for(mutant: Mutant) -> &'static str {
     match mutant.world() {
+        // The `noise` workload cannot run beside those of `whole-node`.
+        _ if matches!(mutant, Mutant::RunsNotReserved | Mutant::MessagesNotReserved) => "noise",
         MutantWorld::Virtual => "explore",
         MutantWorld::InProcess => "explore-in-process",
         MutantWorld::WholeNode => "whole-node",

@@ -122,6 +122,8 @@ mutants! {
     CountsIgnoreTakeover Loud WholeNode "a new owner overwrites the count that it has not received",
     LayoutChangeIgnored Loud WholeNode "a retry ignores that its site was divided differently",
     UndoSkipsAction Loud WholeNode "an undo is recorded without being performed",
+    RunsNotReserved Loud WholeNode "noise may use up the automatic runs",
+    MessagesNotReserved Loud WholeNode "less severe messages count against a critical one",
 }
 
 /// Whether this build includes the mutants.

@@ -5,6 +5,7 @@
 //! therefore still hold.
 
 use domain::Severity;
+use domain::mutants::{Mutant, is_live};
 
 /// The claim of an automatic run on the shared limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,14 +36,15 @@ pub struct Usage {
 impl Usage {
     /// Returns whether all that is left is reserved for more urgent work. The limit itself is not
     /// checked here, because each has its own way of refusing.
-    pub const fn is_reserved_against(self, urgency: Urgency) -> bool {
+    pub fn is_reserved_against(self, urgency: Urgency) -> bool {
         let quarters = match urgency {
             Urgency::Routine => 2,
             Urgency::High => 1,
             Urgency::Critical => 0,
         };
         let reserved = self.limit / 4 * quarters;
-        reserved > 0 && self.used >= self.limit - reserved
+        // A deliberate bug, enabled only to prove that the simulations detect it.
+        reserved > 0 && self.used >= self.limit - reserved && !is_live(Mutant::RunsNotReserved)
     }
 }
 

@@ -35,12 +35,18 @@ pub enum WorkloadKind {
     Availability,
     /// Attacks on each region, which must report and block them even while it is cut off.
     Containment,
+    /// Break-ins amid enough failed guessing to use up the limits on messages and responses.
+    Noise,
 }
 
 impl WorkloadKind {
     /// Returns whether this workload would replace the other's response configuration or webhook.
     pub(super) const fn excludes(self, other: Self) -> bool {
-        matches!((self, other), (Self::Containment, Self::Responses | Self::Attacks))
+        matches!(
+            (self, other),
+            (Self::Containment, Self::Responses | Self::Attacks)
+                | (Self::Noise, Self::Responses | Self::Attacks | Self::Containment)
+        )
     }
 
     /// Returns whether only the in-process world runs this workload.

@@ -10,6 +10,7 @@ mod context;
 mod edge;
 mod erasures;
 mod log;
+mod noise;
 mod rotations;
 mod searches;
 mod sites;
@@ -46,6 +47,7 @@ pub async fn set_up(cx: Context) -> Result<Vec<BoxFuture<'static, ()>>, SetupErr
             WorkloadKind::Sites => prepare::<sites::Sites>(&cx, planned).await?,
             WorkloadKind::Edge => prepare::<edge::Edge>(&cx, planned).await?,
             WorkloadKind::Containment => prepare::<containment::Containment>(&cx, planned).await?,
+            WorkloadKind::Noise => prepare::<noise::Noise>(&cx, planned).await?,
             _ => continue,
         });
     }

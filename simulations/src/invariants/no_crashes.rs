@@ -18,7 +18,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         // Violations that the harness recorded during the run count as X1, except those of the
         // listed invariants, whose own checkers report them.
         if let JournalEvent::Broken { invariant, message } = &entry.event
-            && !["R4", "P4", "S1", "S2", "N1", "Q1", "Q2", "V1", "V2", "G1"].contains(invariant)
+            && !["R4", "P4", "S1", "S2", "N1", "N2", "Q1", "Q2", "V1", "V2", "G1"]
+                .contains(invariant)
         {
             return CheckResult::broken(entry.at, format!("{invariant}: {message}"), [position]);
         }

@@ -34,6 +34,13 @@ pub(super) const BREAK_IN_REPORTED: Invariant = Invariant {
     check: |case| inline_checks(case, "N1"),
 };
 
+pub(super) const BREAK_IN_AMID_NOISE: Invariant = Invariant {
+    id: "N2",
+    description: "under any amount of noise, a break-in is reported, notified and contained",
+    bound: None,
+    check: |case| inline_checks(case, "N2"),
+};
+
 pub(super) const TENANT_ISOLATION: Invariant = Invariant {
     id: "Q1",
     description: "no tenant reads another's records",

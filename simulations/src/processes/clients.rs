@@ -91,6 +91,7 @@ impl Client {
             | WorkloadKind::Rotations
             | WorkloadKind::Sites
             | WorkloadKind::Edge
+            | WorkloadKind::Noise
             | WorkloadKind::Containment
             | WorkloadKind::Availability => return,
             WorkloadKind::Incidents => {

@@ -142,6 +142,7 @@ impl VirtualWorld<'_> {
             | WorkloadKind::Rotations
             | WorkloadKind::Sites
             | WorkloadKind::Edge
+            | WorkloadKind::Noise
             | WorkloadKind::Containment
             | WorkloadKind::Availability => None,
             WorkloadKind::Threats => {

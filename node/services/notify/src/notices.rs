@@ -12,6 +12,7 @@ use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
 use domain::Filings;
 use domain::entity::hash_bytes;
+use domain::mutants::{Mutant, is_live};
 use domain::{Finding, FindingId, Incident, Severity, Text};
 use formatting::{number, span, visible};
 use incidents::grouping::{Escalations, Extent, group_with};
@@ -363,7 +364,10 @@ pub fn rate_limit(notices: Vec<IncidentNotice>, sent: &[Severity]) -> Vec<Incide
     let mut selected = Vec::new();
     let mut openings = openings.into_iter();
     while let Some(notice) = openings.next() {
-        let earlier = sent.iter().filter(|priority| **priority >= notice.priority()).count();
+        // A deliberate bug, enabled only to prove that the simulations detect it.
+        let counts_all = is_live(Mutant::MessagesNotReserved);
+        let counts = |priority: &&Severity| counts_all || **priority >= notice.priority();
+        let earlier = sent.iter().filter(counts).count();
         match MAX_MESSAGES.saturating_sub(earlier + selected.len()) {
             0 => break,
             1 if openings.len() > 0 => selected.push(summarize(notice, &mut openings)),

@@ -75,6 +75,12 @@ fn break_in_must_reopen_and_notify() {
 }
 
 #[test]
+fn noise_must_leave_room_for_a_break_in() {
+    let noise = experiment("noise", ONE_NODE, LIVENESS, "");
+    assert_catches("N2", &noise, &[Mutant::RunsNotReserved, Mutant::MessagesNotReserved]);
+}
+
+#[test]
 fn tenant_must_keep_to_its_own_records_and_quota() {
     let tenants = experiment("tenants", ONE_NODE, SAFETY, "");
     assert_catches("Q1", &tenants, &[Mutant::TenantIgnored]);
