@@ -113,7 +113,7 @@ def toml_validation_command(example: Table) -> str | None:
         return saved("example.toml", "\n".join(assignments(whole)))
 
     has_tls_hosts = any(isinstance(value, dict) for value in example.get("tls", {}).values())
-    if example.keys() & {"site", "automatic", "regions"} or has_tls_hosts:
+    if example.keys() & {"site", "automatic", "regions", "safe_for_text"} or has_tls_hosts:
         return f"check_responses {completed('watchfire respond setup --example')}"
     if example.keys() & {"fault", "duration"}:
         return f"check_experiment {completed('watchfire simulate list leader-loss')}"
