@@ -1,7 +1,8 @@
 //! Tests that records which anyone could have written start no action without approval.
 
-use crate::noise::{INTRUDER, break_in, guesses, line, send};
+use crate::noise::{INTRUDER, break_in, line, send};
 use crate::os::TcpStream;
+use crate::os::thread::sleep;
 use crate::support::cluster::Cluster;
 use crate::support::logs::now;
 use crate::support::mock::MockService;
@@ -10,6 +11,7 @@ use crate::support::scenarios::ingest::Site;
 use crate::support::wait::until;
 use serde_json::json;
 use std::io::Write as _;
+use std::time::Duration;
 
 const HELD: &str = "comes from an untrusted source";
 
@@ -68,22 +70,40 @@ fn send_syslog(address: &str, log: &str) {
     let _refused = TcpStream::connect(address).unwrap().write_all(log.as_bytes());
 }
 
-#[test]
-fn forged_failures_do_not_turn_a_real_logon_into_a_block() {
+/// Forges failed logons, lets `meanwhile` happen, and checks that a real logon blocks nobody.
+fn assert_real_logon_is_held(meanwhile: impl Fn(&Cluster)) {
     let (site, address) = start_with_listener("trusted = false");
     let cluster = &site.cluster;
     let firewall = block_automatically(cluster, "finding");
 
-    // These are too few for a finding of their own.
-    send_syslog(&address, &guesses(INTRUDER, "root", "db1", 11));
+    // These are two hours old, so the logon's finding does not contain them.
+    let failure = format!("Failed password for root from {INTRUDER}");
+    let forged: String = (0..25).map(|n| line(7_200 - n, "db1", &failure)).collect();
+    send_syslog(&address, &forged);
     until("the failures are analyzed", || {
         cluster.run("search Failed").contains(INTRUDER).then_some(())
     });
+    meanwhile(cluster);
     let logon = line(0, "db1", &format!("Accepted password for root from {INTRUDER}"));
     send(&site, &logon);
 
     until("the run is held", || cluster.run("respond list").contains(HELD).then_some(()));
     assert!(firewall.accepted().is_empty());
+}
+
+#[test]
+fn forged_failures_do_not_turn_a_real_logon_into_a_block() {
+    assert_real_logon_is_held(|_| {});
+}
+
+#[test]
+fn forged_failures_stay_untrusted_after_a_restart() {
+    assert_real_logon_is_held(|cluster| {
+        // The owner writes a checkpoint every ten seconds.
+        sleep(Duration::from_secs(25));
+        cluster.nodes.restart("eu-1");
+        cluster.settle();
+    });
 }
 
 #[test]

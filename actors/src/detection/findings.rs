@@ -25,7 +25,7 @@ use domain::limits::FIRST_EXAMPLES;
 use domain::verdict::Absence;
 use domain::{Finding, FindingId, SourceNames, Timestamp, Verdict, VerdictSource};
 use entities::MonitorStatus;
-use features::state::StateEntry;
+use features::state::{StateEntry, StateKind};
 use learning::{TrainingConfig, TrainingPlan, TrainingSample};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use rules::RuleSet;
@@ -52,9 +52,9 @@ pub enum FindingsMessage {
     Barrier { sequence: u64, barrier: Barrier },
     /// The shards match these rules from this sequence number on.
     Rules { from: u64, rules: Arc<RuleSet> },
-    /// Requests the changed state of the windows, once all batches before this number are settled.
+    /// Requests the changed windows and taints, once all batches before this number are settled.
     TakeChanges { end: u64, reply: oneshot::Sender<Vec<StateEntry>> },
-    /// Restores the state of windows that another process checkpointed.
+    /// Restores the windows and taints that another process checkpointed.
     Restore(Vec<StateEntry>),
     /// Resets the windows and baselines of erased subjects.
     Forget(Arc<erasure::Erasures>),
@@ -185,12 +185,21 @@ fn lacks_models(verdict: &Verdict) -> bool {
 }
 
 impl FindingsState {
-    /// Answers the requests for the windows' state whose batches are all settled.
-    fn answer_captures(&mut self) {
+    /// Answers the requests for changed state whose batches are all settled.
+    fn answer_captures(&mut self, now: Timestamp) {
         while let Some((_, reply)) = self.captures.pop_front_if(|(end, _)| *end <= self.next) {
+            let mut entries = self.windows.monitor.take_changed();
+            entries.extend(self.processor.aggregator.taints.take_changed(now));
             // The caller may have stopped waiting.
-            let _gone = reply.send(self.windows.monitor.take_changed());
+            let _gone = reply.send(entries);
         }
+    }
+
+    fn restore(&mut self, mut entries: Vec<StateEntry>, now: Timestamp) {
+        for taint in entries.extract_if(.., |entry| entry.kind == StateKind::Taint as u8) {
+            self.processor.aggregator.taints.restore(&taint, now);
+        }
+        self.windows.restore(&entries);
     }
 
     fn record_latency(&mut self, latency: Duration) {
@@ -313,7 +322,7 @@ impl FindingsActor {
 
         let sequence = settled.sequence;
         state.next = sequence + 1;
-        state.answer_captures();
+        state.answer_captures(self.clock.wall());
         if let Some(read_at) = state.read_at.remove(&sequence) {
             state.record_latency(self.clock.now().saturating_sub(read_at));
         }
@@ -506,9 +515,9 @@ impl Actor for FindingsActor {
             }
             FindingsMessage::TakeChanges { end, reply } => {
                 state.captures.push_back((end, reply));
-                state.answer_captures();
+                state.answer_captures(self.clock.wall());
             }
-            FindingsMessage::Restore(entries) => state.windows.restore(&entries),
+            FindingsMessage::Restore(entries) => state.restore(entries, self.clock.wall()),
             FindingsMessage::Forget(erasures) => state.windows.forget(&erasures),
             FindingsMessage::Finish { end, reply } => state.finish = Some((end, reply)),
         }

@@ -90,7 +90,7 @@ pub struct AggregationLosses {
 /// A node's open findings.
 #[derive(Debug)]
 pub struct FindingAggregator {
-    taints: Taints,
+    pub taints: Taints,
     open: BTreeMap<FindingId, OpenFinding>,
     changed: BTreeSet<FindingId>,
     /// The time of each open finding's last change.
@@ -152,12 +152,6 @@ impl FindingAggregator {
         let (class, technique) = classify(verdict);
         let subject = FindingSubject { entity: finding_entity(event, verdict), class, technique };
         self.add_as(subject, source, event, verdict, repeats)
-    }
-
-    /// Notes the trust in an event, whether or not it is flagged.
-    #[inline]
-    pub fn observe(&mut self, event: &Event) {
-        self.taints.observe(event);
     }
 
     /// Like [`Self::add`], with the finding's entity, class and technique chosen by the caller.

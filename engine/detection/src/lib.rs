@@ -22,7 +22,7 @@ pub mod processor;
 pub mod scorers;
 pub mod shadow;
 pub mod summary;
-mod taint;
+pub mod taint;
 pub mod tally;
 
 #[cfg(test)]

@@ -342,7 +342,7 @@ impl VerdictProcessor {
         self.lineage.site = site;
         self.lineage.observe(event);
         self.filer.observe(site, event);
-        self.aggregator.observe(event);
+        self.aggregator.taints.observe(site, event);
         if let Some(account) = &event.user {
             self.tally.accounts.observe(account, event.time, window);
         }

@@ -110,11 +110,13 @@ pub enum StateKind {
     EntityValues = 25,
     /// A page of the values that a site knows.
     SiteValues = 26,
+    /// An entity that an untrusted event has named.
+    Taint = 27,
 }
 
 impl StateKind {
     /// All kinds, indexed by discriminant.
-    pub const ALL: [Self; 27] = [
+    pub const ALL: [Self; 28] = [
         Self::Source,
         Self::Compact,
         Self::Pair,
@@ -142,6 +144,7 @@ impl StateKind {
         Self::WatchedNetwork,
         Self::EntityValues,
         Self::SiteValues,
+        Self::Taint,
     ];
 
     pub fn from_u8(number: u8) -> Option<Self> {
@@ -151,12 +154,13 @@ impl StateKind {
     /// Returns `true` for state that events of all shards update, and `false` for shard state.
     /// The kinds of shard state are those that precede `Destination`.
     pub fn is_cross_shard(self) -> bool {
-        self >= Self::Destination && !self.is_for_windows()
+        self >= Self::Destination && !self.follows_verdicts()
     }
 
-    /// Returns `true` for the state of entity-window detection.
-    pub fn is_for_windows(self) -> bool {
-        matches!(self, Self::WindowProfile | Self::Popularity)
+    /// Returns `true` for the state that is kept beside the findings: taints, and the windows of
+    /// hosts and accounts.
+    pub fn follows_verdicts(self) -> bool {
+        matches!(self, Self::WindowProfile | Self::Popularity | Self::Taint)
     }
 }
 

@@ -87,6 +87,7 @@ pub enum Feature {
     TokenExchange,
     FieldColumns,
     ResponseSettings,
+    TaintCheckpoints,
 }
 
 impl Feature {
@@ -130,7 +131,7 @@ impl Feature {
             | Self::TokenExchange
             | Self::FieldColumns
             | Self::SiteLayouts => 4,
-            Self::ResponseSettings => 5,
+            Self::ResponseSettings | Self::TaintCheckpoints => 5,
         })
     }
 
@@ -183,6 +184,7 @@ impl fmt::Display for Feature {
             Self::AccountContainment => "integrations that contain accounts",
             Self::Revocation => "permanent revocation of certificates",
             Self::ResponseSettings => "declared programs and further response settings",
+            Self::TaintCheckpoints => "checkpoints of untrusted evidence",
             Self::ManyUsers => "more than 256 users",
         })
     }

@@ -23,10 +23,11 @@ use actors::service::Service;
 use actors::supervise::Fatal;
 use cluster::topology::{ClusterView, Peer};
 use cluster::transport::Transport;
+use coordination::features::Feature;
 use coordination::spread::WORKLOADS;
 use domain::entropy::mix64;
 use domain::{EntityId, SiteId};
-use features::state::{GROUPS, StateEntry};
+use features::state::{GROUPS, StateEntry, StateKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -198,7 +199,11 @@ impl CheckpointReplicator {
             states.entry(workload).or_default().push(state);
         };
 
+        let withholds_taints = self.view.lacks(Feature::TaintCheckpoints);
         for entry in replies.into_iter().flatten() {
+            if withholds_taints && entry.kind == StateKind::Taint as u8 {
+                continue;
+            }
             if entry.site != SiteId::default() {
                 add(entry.site.0.into(), entry);
             } else if let Some(workload) = shard_workloads[EntityId(entry.owner).shard(shards)] {

@@ -184,7 +184,7 @@ impl DispatchLoop {
         let mut windows = Vec::new();
 
         for entry in entries {
-            if StateKind::from_u8(entry.kind).is_some_and(StateKind::is_for_windows) {
+            if StateKind::from_u8(entry.kind).is_some_and(StateKind::follows_verdicts) {
                 windows.push(entry);
                 continue;
             }
