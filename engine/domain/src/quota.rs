@@ -3,7 +3,7 @@
 //! The first three quarters of the table are open to all. Beyond that, a sender that holds its
 //! share for a kind of finding gets no more. In the last eighth, neither does a kind that holds its
 //! share. All shares together are smaller than that eighth, so every kind always has capacity.
-
+//! The rest of that eighth is a reserve for Critical findings, which no other finding can use up.
 use crate::{FindingClass, Severity};
 use std::collections::BTreeMap;
 
@@ -13,6 +13,9 @@ const SHARES: usize = 400;
 
 /// The smallest share, so that small tables are simply first come, first served.
 const MIN_SHARE: usize = 250;
+
+/// The reserve for Critical findings is the table's capacity divided by this.
+const CRITICAL_RESERVE_DIVISOR: usize = 40;
 
 /// A class, and whether the severity is at least high: noise must not crowd out severe findings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,12 +29,14 @@ struct Kind {
 pub struct QuotaHolder {
     sender: u64,
     kind: Kind,
+    is_critical: bool,
 }
 
 impl QuotaHolder {
     /// Returns the holder of a finding from the source `sender`.
     pub fn new(sender: u64, class: FindingClass, severity: Severity) -> Self {
-        Self { sender, kind: Kind { class, is_severe: severity >= Severity::High } }
+        let kind = Kind { class, is_severe: severity >= Severity::High };
+        Self { sender, kind, is_critical: severity == Severity::Critical }
     }
 }
 
@@ -40,17 +45,28 @@ impl QuotaHolder {
 pub struct Quota {
     capacity: usize,
     used: usize,
+    used_by_critical: usize,
     by_holder: BTreeMap<QuotaHolder, usize>,
     by_kind: BTreeMap<Kind, usize>,
 }
 
 impl Quota {
     pub const fn new(capacity: usize) -> Self {
-        Self { capacity, used: 0, by_holder: BTreeMap::new(), by_kind: BTreeMap::new() }
+        Self {
+            capacity,
+            used: 0,
+            used_by_critical: 0,
+            by_holder: BTreeMap::new(),
+            by_kind: BTreeMap::new(),
+        }
     }
 
     /// Returns whether `holder` may add a finding. The table checks its own capacity.
     pub fn admits(&self, holder: QuotaHolder) -> bool {
+        if holder.is_critical && self.used_by_critical < self.capacity / CRITICAL_RESERVE_DIVISOR {
+            return true;
+        }
+
         let share = (self.capacity / SHARES).max(MIN_SHARE);
         let is_under_share = |held: Option<&usize>| held.is_none_or(|held| *held < share);
 
@@ -60,10 +76,17 @@ impl Quota {
             && (is_open_to_all_kinds || is_under_share(self.by_kind.get(&holder.kind)))
     }
 
+    /// Returns whether half of the table is in use, so that its owner should make room before
+    /// findings are refused.
+    pub const fn is_half_full(&self) -> bool {
+        self.used >= self.capacity / 2
+    }
+
     /// Records that `holder` occupies `units` more of the capacity. A finding is one unit, or
     /// several if its table charges by size.
     pub fn charge(&mut self, holder: QuotaHolder, units: usize) {
         self.used += units;
+        self.used_by_critical += if holder.is_critical { units } else { 0 };
         *self.by_holder.entry(holder).or_default() += units;
         *self.by_kind.entry(holder.kind).or_default() += units;
     }
@@ -71,6 +94,9 @@ impl Quota {
     /// Releases `units` that were charged to `holder`.
     pub fn release(&mut self, holder: QuotaHolder, units: usize) {
         self.used = self.used.saturating_sub(units);
+        if holder.is_critical {
+            self.used_by_critical = self.used_by_critical.saturating_sub(units);
+        }
         subtract(&mut self.by_holder, holder, units);
         subtract(&mut self.by_kind, holder.kind, units);
     }
@@ -129,5 +155,16 @@ mod tests {
         quota.release(holder, held);
         assert!(quota.by_holder.is_empty());
         assert_eq!(fill(&mut quota, holder), held);
+    }
+
+    #[test]
+    fn severe_background_leaves_room_for_a_break_in() {
+        let mut quota = Quota::new(1_000_000);
+        let guessing = QuotaHolder::new(1, FindingClass::BruteForce, Severity::High);
+        while quota.admits(guessing) {
+            quota.charge(guessing, 100);
+        }
+
+        assert!(quota.admits(QuotaHolder::new(1, FindingClass::BruteForce, Severity::Critical)));
     }
 }
