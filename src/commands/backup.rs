@@ -1,4 +1,4 @@
-//! `watchfire backup`: backs up and restores the data directory of a stopped node.
+//! `watchfire backup`: backs up and restores the data directory of a node.
 
 use crate::prompt::{OutputArgs, emit};
 use anyhow::Result;
@@ -12,9 +12,9 @@ const AFTER_HELP: &str = "\
 A cluster replicates its state, so a node that loses its disk can simply rejoin. Backups protect
 against the loss of many nodes at once, and protect single-node clusters.
 
-Stop the node first; the other nodes keep running. A restored node does not vote until it has caught
-up with the others. Backups are encrypted like the data directory, and do not contain the master
-key: store a copy of it elsewhere.
+The node may keep running; it then needs free space for a copy of its databases. A restored node
+does not vote until it has caught up with the others. Backups are encrypted like the data directory,
+and do not contain the master key: store a copy of it elsewhere.
 
 Examples:
   watchfire backup create --config eu-1.toml --out /backup/eu-1
@@ -23,7 +23,7 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub enum BackupCommand {
-    /// Copy the state of a stopped node to a new directory
+    /// Copy the state of a node to a new directory
     Create {
         #[command(flatten)]
         node: NodeArgs,

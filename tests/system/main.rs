@@ -13,6 +13,7 @@ mod support;
 mod actor_control;
 mod api;
 mod archive;
+mod backup;
 mod capacity;
 mod clocks;
 mod cluster;

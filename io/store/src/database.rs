@@ -15,10 +15,13 @@ use redb::{Durability, ReadableDatabase, StorageBackend, WriteTransaction};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
-use vault::{KeyVersion, OpenFile, Vault};
+use vault::{Copier, KeyVersion, OpenFile, Vault};
 
 pub use crate::migrate::{MigrationStep, Schema, raise_schema};
 pub use crate::snapshot::Snapshot;
+
+/// The cache of a database while it is written as a backup.
+const COPY_CACHE_BYTES: usize = 16 << 20;
 
 /// A database file locked by this process. Readers run concurrently with the single writer.
 pub struct Database(Arc<Shared>);
@@ -285,6 +288,24 @@ impl OpenFile for Shared {
 
     fn rewrite(&self) -> std::io::Result<()> {
         self.replace_file().map_err(std::io::Error::other)
+    }
+
+    fn freeze(&self, meanwhile: &mut dyn FnMut()) -> std::io::Result<Option<Copier>> {
+        let _writer = lock(&self.writer);
+        meanwhile();
+        let instance = self.writable().map_err(std::io::Error::other)?;
+        let frozen = instance.db.begin_read().map_err(std::io::Error::other)?;
+
+        let schema = self.schema;
+        let vault = Arc::clone(&self.vault);
+        let copy = move |path: &Path| -> Result<()> {
+            // The transaction needs its file to stay open.
+            let _source = instance;
+            let new =
+                Instance::create(path, &vault, COPY_CACHE_BYTES, |to| schema.copy(&frozen, to))?;
+            Ok(new.db.close()?)
+        };
+        Ok(Some(Box::new(move |path| copy(path).map_err(std::io::Error::other))))
     }
 }
 

@@ -105,6 +105,9 @@ impl Policy {
     }
 }
 
+/// Writes a frozen state of an open file to a new path.
+pub type Copier = Box<dyn FnOnce(&Path) -> io::Result<()>>;
+
 /// A file that stays open, such as a database, so that only its owner can rewrite it.
 pub trait OpenFile: Send + Sync {
     fn path(&self) -> &Path;
@@ -113,6 +116,13 @@ pub trait OpenFile: Send + Sync {
 
     /// Atomically replaces the file with a copy under the current policy.
     fn rewrite(&self) -> io::Result<()>;
+
+    /// Calls `meanwhile` while no write is under way, and returns a copier of the content at that
+    /// time. A file that can be copied while it is written has none.
+    fn freeze(&self, meanwhile: &mut dyn FnMut()) -> io::Result<Option<Copier>> {
+        meanwhile();
+        Ok(None)
+    }
 }
 
 /// The current policy of a node's directories.

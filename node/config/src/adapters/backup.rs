@@ -1,10 +1,11 @@
-//! Offline backup and restore of a node's data directory, with checksums.
+//! Backup and restore of a node's data directory, with checksums.
 
+mod running;
 use crate::NodeConfig;
 use crate::adapters::cluster_files::{
     self, Error, Provenance, StoredIdentity, content_error, node_config,
 };
-use encryption::{NodeVault, VaultSetup};
+use encryption::{NodeVault, VaultSetup, staging};
 use host::files::{self, LockGuard, create_private_dir, read, write_private};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -43,6 +44,9 @@ fn list_files(dir: &Path) -> Result<Vec<PathBuf>, Error> {
         for entry in fs::read_dir(&current_dir).map_err(io_error(&current_dir))? {
             let entry = entry.map_err(io_error(&current_dir))?;
             let path = inner.join(entry.file_name());
+            if [staging::REQUEST, staging::STAGING].iter().any(|name| path == Path::new(name)) {
+                continue;
+            }
             let kind = entry.file_type().map_err(io_error(&current_dir))?;
             if kind.is_dir() {
                 pending.push(path);
@@ -58,27 +62,19 @@ fn list_files(dir: &Path) -> Result<Vec<PathBuf>, Error> {
     Ok(found)
 }
 
-/// Takes the same database locks as a running node.
-fn lock_databases(data: &Path, files: &[PathBuf]) -> Result<Vec<LockGuard>, Error> {
-    files
-        .iter()
-        .filter(|file| file.extension().is_some_and(|extension| extension == "redb"))
-        .map(|file| lock_database(data, file))
-        .collect()
-}
-
-fn lock_database(data: &Path, file: &Path) -> Result<LockGuard, Error> {
-    let path = data.join(file);
-    let file = File::options().read(true).write(true).open(&path).map_err(io_error(&path))?;
-    match LockGuard::try_lock(&file) {
-        Ok(guard) => Ok(guard),
-        Err(TryLockError::Error(error)) => Err(io_error(&path)(error)),
-        Err(TryLockError::WouldBlock) => Err(content_error(
-            data,
-            "the node is running; stop it before the backup so that its files do not change. \
-             The other nodes continue to serve",
-        )),
+/// Takes the same database locks as a running node, or returns `None` if one has them.
+fn lock_databases(data: &Path, files: &[PathBuf]) -> Result<Option<Vec<LockGuard>>, Error> {
+    let mut guards = Vec::new();
+    for file in files.iter().filter(|file| file.extension().is_some_and(|own| own == "redb")) {
+        let path = data.join(file);
+        let file = File::options().read(true).write(true).open(&path).map_err(io_error(&path))?;
+        match LockGuard::try_lock(&file) {
+            Ok(guard) => guards.push(guard),
+            Err(TryLockError::WouldBlock) => return Ok(None),
+            Err(TryLockError::Error(error)) => return Err(io_error(&path)(error)),
+        }
     }
+    Ok(Some(guards))
 }
 
 /// Copies a file and fsyncs it.
@@ -116,11 +112,10 @@ fn is_empty(dir: &Path) -> bool {
     fs::read_dir(dir).map_or(true, |mut entries| entries.next().is_none())
 }
 
-/// Copies a stopped node's data directory to a new directory.
+/// Copies a node's data directory to a new directory.
 ///
 /// # Errors
-/// Fails if the node is running, `to` is not empty or copying fails. [`restore`] rejects a partial
-/// backup.
+/// Fails if `to` is not empty or copying fails. [`restore`] rejects a partial backup.
 pub fn create(config: &Path, to: &Path) -> Result<BackupManifest, Error> {
     let config = node_config(config)?;
     if !is_empty(to) {
@@ -131,13 +126,19 @@ pub fn create(config: &Path, to: &Path) -> Result<BackupManifest, Error> {
     }
 
     let all = list_files(&config.data)?;
-    // The locks prove that the node is stopped, and keep it from starting during the copy.
-    let _locked = lock_databases(&config.data, &all)?;
+    let saved = to.join(DATA_DIR);
+    match lock_databases(&config.data, &all)? {
+        // The locks keep the stopped node from starting during the copy.
+        Some(_locks) => {
+            all.iter().try_for_each(|file| copy(&config.data.join(file), &saved.join(file)))?;
+        }
+        None => running::copy_node(&config.data, &saved)?,
+    }
+
     let mut files = BTreeMap::new();
-    for file in all {
-        let saved = to.join(DATA_DIR).join(&file);
-        copy(&config.data.join(&file), &saved)?;
-        files.insert(file, hash_file(&saved)?);
+    for file in list_files(&saved)? {
+        let hash = hash_file(&saved.join(&file))?;
+        files.insert(file, hash);
     }
 
     let manifest =
@@ -226,11 +227,6 @@ mod tests {
             NodeIdentity { cluster: "demo".into(), name: "eu-1".into(), id: 2, incarnation: 3 };
         store_identity(&config, &identity, Provenance::Original).unwrap();
 
-        let running = File::open(config.data.join("raft.redb")).unwrap();
-        let running = LockGuard::try_lock(&running).unwrap();
-        let message = create(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
-        assert!(message.contains("running"), "{message}");
-        drop(running);
         assert_eq!(create(&at("eu-1.toml"), &at("one")).unwrap().files.len(), 4);
         assert!(create(&at("eu-1.toml"), &at("one")).is_err(), "the backup already exists");
 

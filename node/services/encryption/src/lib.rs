@@ -13,6 +13,7 @@ mod local;
 mod service;
 
 pub use adapters::keys::{create_key_file, default_key_file, read_key_file};
+pub use adapters::staging;
 pub use config::{VaultConfig, VaultConfigError};
 pub use local::{NodeVault, TenantFiles, VaultSetup};
 pub use service::{

@@ -79,6 +79,11 @@ pub(crate) struct Tenant {
 }
 
 impl NodeVault {
+    /// Copies the databases if `backup create` waits for them.
+    pub(crate) fn serve_backup(&self) -> Result<(), host::files::Error> {
+        crate::staging::serve(&self.setup.data, &self.vault)
+    }
+
     /// Loads and checks the keys, and mounts the vault. It writes nothing to the data directory.
     pub fn open(setup: VaultSetup) -> Result<Arc<Self>, Error> {
         let state = read_state(&setup.state_dir.join(STATE_FILE))?;

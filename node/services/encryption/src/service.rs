@@ -128,6 +128,7 @@ impl VaultService {
     /// Applies the flags to new writes. Then seals the existing files, if a periodic check is due
     /// or the previous pass was incomplete or failed.
     fn reconcile(&self, is_check_due: bool) -> Result<(), crate::Error> {
+        self.local.serve_backup()?;
         let Some((scope, generation)) = self.log.read(target) else { return Ok(()) };
         self.local.apply(scope, generation)?;
 

@@ -18,7 +18,7 @@ const FILES: [(&str, Content); 5] = [
     ("renewed.pem", Content::Secret),
     ("signing.key", Content::Secret),
 ];
-const DIRS: [&str; 5] = ["audit-spool", "notify", "recent", "run-spool", "sent"];
+const DIRS: [&str; 6] = ["audit", "audit-spool", "notify", "recent", "run-spool", "sent"];
 /// The extension of the output of a `file` notification channel.
 const OUTPUT: &str = "findings";
 /// The extensions of the files that an interrupted write leaves.
