@@ -14,6 +14,11 @@ pub const MAX_LEDGER_ENTRIES: u64 = 4_096;
 /// The number of ledger entries folded at once, which amortizes the cost.
 pub const LEDGER_FOLD_ENTRIES: u64 = 256;
 
+/// The days without a new entry after which a source's ledger shrinks to its totals, and after
+/// which those are deleted. A file that is sent again after that is analyzed again.
+pub const LEDGER_FOLD_DAYS: f64 = 7.0;
+pub const LEDGER_RETENTION_DAYS: f64 = 400.0;
+
 /// The maximum size of a checkpoint, which fits the hot entities of a shard.
 pub const MAX_CHECKPOINT_BYTES: usize = 256 << 20;
 

@@ -156,6 +156,19 @@ impl Store {
         self.db.write(|txn| exceptions::remove(txn, id))
     }
 
+    /// Shrinks, and later deletes, the ledgers of sources that have ended. Call it regularly.
+    pub fn expire_ledgers(&self, now: domain::Timestamp) -> Result<()> {
+        /// Other writes get their turn after this many sources.
+        const SOURCES_PER_WRITE: usize = 64;
+
+        let view = self.view()?;
+        for sources in view.ledger_sources()?.chunks(SOURCES_PER_WRITE) {
+            self.db
+                .write_unsynced(|txn| crate::tables::ledger::expire(txn, &view, sources, now))?;
+        }
+        Ok(())
+    }
+
     /// Stores records of incidents durably, replacing those with the same keys.
     pub fn put_incident_records<'a, T: Serialize + 'a>(
         &self,

@@ -5,8 +5,12 @@
 //! one sum per source, so the totals stay exact while the file stays small.
 
 use crate::error::check_limit;
-use crate::limits::{LEDGER_FOLD_ENTRIES, MAX_KEY_BYTES, MAX_LEDGER_ENTRIES};
+use crate::limits::{
+    LEDGER_FOLD_DAYS, LEDGER_FOLD_ENTRIES, LEDGER_RETENTION_DAYS, MAX_KEY_BYTES, MAX_LEDGER_ENTRIES,
+};
+use crate::tables::checkpoints;
 use crate::{Error, Result, StoreView, record};
+use domain::{Timestamp, codec};
 use redb::{ReadableTable, Table, TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
@@ -150,6 +154,50 @@ fn fold(table: &mut Table<(&str, u64), &[u8]>, source: &str, head: &mut LedgerHe
         });
     }
     Ok(())
+}
+
+/// Returns the name of the checkpoint that notes since when a source's ledger has had its end.
+fn idle_checkpoint(source: &str) -> String {
+    format!("ledger-idle/{:.32}", blake3::hash(source.as_bytes()).to_hex())
+}
+
+/// Notes which of `sources` are idle. The entries of those that have been so for days are folded,
+/// and their totals are deleted once no sender will resume them.
+pub(crate) fn expire(
+    txn: &WriteTransaction,
+    view: &StoreView,
+    sources: &[String],
+    now: Timestamp,
+) -> Result<()> {
+    let mut table = txn.open_table(TABLE)?;
+    let mut heads = txn.open_table(HEADS)?;
+    let mut noted = Vec::new();
+    let mut forgotten = Vec::new();
+
+    for source in sources {
+        let Some(mut head) = read_head(&heads, source)? else { continue };
+        let name = idle_checkpoint(source);
+        let known = view.checkpoint(&name)?;
+        let known = known.and_then(|bytes| codec::decode::<(u64, Timestamp)>(VERSION, &bytes).ok());
+        let Some((_, since)) = known.filter(|(end, _)| *end == head.end) else {
+            noted.extend(codec::encode(VERSION, &(head.end, now)).ok().map(|bytes| (name, bytes)));
+            continue;
+        };
+
+        let idle_days = now.since(since) / 86_400.0;
+        if idle_days >= LEDGER_FOLD_DAYS && head.entry_count > 0 {
+            for _ in 0..head.entry_count.div_ceil(LEDGER_FOLD_ENTRIES) {
+                fold(&mut table, source, &mut head)?;
+            }
+            let sealed = record::seal(VERSION, source.as_bytes(), &head)?;
+            heads.insert(source.as_str(), sealed.as_slice())?;
+        }
+        if idle_days >= LEDGER_RETENTION_DAYS {
+            heads.remove(source.as_str())?;
+            forgotten.push(name);
+        }
+    }
+    checkpoints::write(txn, &noted, &forgotten)
 }
 
 impl StoreView {

@@ -105,3 +105,29 @@ fn labels_are_replaceable_and_outlive_their_finding() {
     assert!(!store.remove_label(second.id).unwrap());
     assert_eq!(labels(), [label(first, FalsePositive)]);
 }
+
+#[test]
+fn idle_ledger_shrinks_and_is_then_deleted() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::open(&dir.path().join("state.redb")).unwrap();
+    let append = |source: &str, end: u64| {
+        let ledger = vec![entry(source, end - 1, end, 1)];
+        store.commit(&Commit { ledger, ..Commit::default() }).unwrap();
+    };
+    let expire_on_day = |day: u64| {
+        append("active", day + 1);
+        store.expire_ledgers(Timestamp::default().plus_secs(day as f64 * 86_400.0)).unwrap();
+        store.view().unwrap().ledger("ended").unwrap()
+    };
+    (1..=300).for_each(|end| append("ended", end));
+
+    assert_eq!(expire_on_day(0).entries.len(), 300);
+    let folded = expire_on_day(8);
+    assert_eq!((folded.entries.len(), folded.events(), folded.end()), (0, 300, 300));
+    expire_on_day(401);
+
+    let view = store.view().unwrap();
+    assert_eq!(view.ledger_sources().unwrap(), ["active"]);
+    assert_eq!(view.ledger("active").unwrap().entries.len(), 3);
+    assert_eq!(view.checkpoint_names("").unwrap().len(), 1);
+}
