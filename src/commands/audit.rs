@@ -8,7 +8,7 @@ use crate::exit;
 use crate::prompt::{ClusterArgs, emit, print_json};
 use admin::AuditPage;
 use anyhow::{Context as _, Result};
-use audit_log::adapters::log_file::{AuditLine, ChainLink, read, verify_chain};
+use audit_log::adapters::log_file::{AuditFile, AuditLine, ChainLink, verify_chain};
 use clap::{Args, Subcommand};
 use formatting::plural;
 use serde_json::json;
@@ -20,7 +20,8 @@ const AFTER_HELP: &str = "\
 API changes are logged before they are applied, with the user, action and content. Changes made with
 an operator certificate are logged afterwards. Entries form a hash chain, so that modified or
 missing entries are detected. The control log holds the latest 1,000 entries, and each node appends
-all entries that it receives to audit.jsonl in its data directory.
+all entries that it receives to audit.jsonl in its data directory, and moves older ones to the
+directory audit beside it.
 
 Examples:
   watchfire audit                                    show the latest entries
@@ -109,9 +110,16 @@ async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
         // While this guard lives, `read` decrypts the file with the node's master key.
         let _vault =
             args.key_file.as_deref().map(|key| super::vault::mount(key, path)).transpose()?;
-        let file_lines = read(path).with_context(|| path.display().to_string())?;
-        checked += file_lines.len();
-        problems.extend(verify_file(path, &file_lines, &lines));
+        std::fs::metadata(path).with_context(|| path.display().to_string())?;
+
+        let file = AuditFile::at(path.clone());
+        let mut before = file.start()?;
+        for part in file.parts(before.number)? {
+            let part = part?;
+            checked += part.len();
+            problems.extend(verify_file(path, &part, before, &lines));
+            before = part.last().map_or(before, AuditLine::link);
+        }
     }
 
     emit(args.common.output, &json!({ "checked": checked, "broken": problems }), || {
@@ -125,10 +133,14 @@ async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
 }
 
 /// Returns the breaks in a node's audit file, and its differences from the cluster's entries.
-fn verify_file(path: &Path, lines: &[AuditLine], cluster_lines: &[AuditLine]) -> Vec<String> {
+fn verify_file(
+    path: &Path,
+    lines: &[AuditLine],
+    before: ChainLink,
+    cluster_lines: &[AuditLine],
+) -> Vec<String> {
     let name = path.display();
-    // The file should hold the whole log.
-    let broken = verify_chain(lines, ChainLink::GENESIS);
+    let broken = verify_chain(lines, before);
     let mut problems: Vec<String> =
         broken.iter().map(|problem| format!("{name}: {problem}")).collect();
 

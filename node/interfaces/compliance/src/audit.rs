@@ -98,44 +98,70 @@ impl AuditService {
         lines.unwrap_or_default()
     }
 
-    /// Verifies the whole audit file, and selects the requested page of its entries.
-    fn report(&self, request: AuditRequest) -> Result<AuditReport, rpc::Error> {
+    /// Selects the requested page of entries. The first page also verifies the whole chain.
+    fn report(&self, request: AuditRequest) -> Result<AuditReport, host::files::Error> {
         let AuditRequest { from, to, after } = request;
-        let mut lines = self.file.entries().map_err(rpc::Error::rejected)?;
-        let committed = self.committed_lines();
-
-        // A forger could recompute the whole chain, but not the hashes in the control log.
-        let mut modified = Vec::new();
-        if let Some(forged) = find_forged(&committed, &lines) {
-            modified.push(format!("entry {} differs from the control log", forged.number));
-        }
-
-        // Entries reach the file shortly after they commit, so add those that it lacks so far.
-        let last_stored = lines.last().map_or(0, |line| line.number);
-        lines.extend(committed.into_iter().filter(|line| line.number > last_stored));
-
-        let mut missing = Vec::new();
-        for error in verify_chain(&lines, ChainLink::GENESIS) {
-            match error {
-                ChainError::Missing { first, last } => missing.push((first, last)),
-                ChainError::Changed(_) if modified.len() < MAX_LISTED => {
-                    modified.push(error.to_string())
-                }
-                ChainError::Changed(_) => {}
-            }
-        }
-
-        let range = lines
-            .first()
-            .zip(lines.last())
-            .map(|(first, last)| (first.number, last.number, last.hash.clone()));
         let is_wanted = |line: &AuditLine| {
             line.number > after
                 && (from.micros()..to.micros()).contains(&line.micros)
                 && topic(line).is_some()
         };
-        let entries = lines.into_iter().filter(is_wanted).take(PAGE_ENTRIES).collect();
-        Ok(AuditReport { range, modified, missing, entries, targets: self.targets })
+        let committed = self.committed_lines();
+        let mut before = self.file.start()?;
+        let mut report = AuditReport {
+            range: None,
+            modified: Vec::new(),
+            missing: Vec::new(),
+            entries: Vec::new(),
+            targets: self.targets,
+        };
+
+        let mut parts = self.file.parts(before.number.max(after))?.peekable();
+        while let Some(part) = parts.next() {
+            let mut lines = part?;
+            // A forger could recompute the whole chain, but not the hashes in the control log.
+            if let Some(forged) = find_forged(&committed, &lines) {
+                report
+                    .modified
+                    .push(format!("entry {} differs from the control log", forged.number));
+            }
+            if parts.peek().is_none() {
+                // Entries reach the file shortly after they commit, so add those that it lacks.
+                let last = lines.last().map_or(before.number, |line| line.number);
+                lines.extend(committed.iter().filter(|line| line.number > last).cloned());
+            }
+
+            if after == 0 {
+                report.verify(&lines, before);
+            }
+            before = lines.last().map_or(before, AuditLine::link);
+            let room = PAGE_ENTRIES - report.entries.len();
+            report.entries.extend(lines.into_iter().filter(is_wanted).take(room));
+            if after > 0 && report.entries.len() == PAGE_ENTRIES {
+                break;
+            }
+        }
+        Ok(report)
+    }
+}
+
+impl AuditReport {
+    /// Notes the range and the defects of the `lines` that follow the entry `before`.
+    fn verify(&mut self, lines: &[AuditLine], before: ChainLink) {
+        for error in verify_chain(lines, before) {
+            match error {
+                ChainError::Missing { first, last } => self.missing.push((first, last)),
+                ChainError::Changed(_) if self.modified.len() < MAX_LISTED => {
+                    self.modified.push(error.to_string());
+                }
+                ChainError::Changed(_) => {}
+            }
+        }
+
+        if let Some((first, last)) = lines.first().zip(lines.last()) {
+            let first = self.range.as_ref().map_or(first.number, |(known, ..)| *known);
+            self.range = Some((first, last.number, last.hash.clone()));
+        }
     }
 }
 
@@ -168,6 +194,7 @@ impl rpc::Service for AuditService {
             platform::task::spawn_blocking(move || self.report(request))
                 .await
                 .map_err(rpc::Error::rejected)?
+                .map_err(rpc::Error::rejected)
         })
     }
 }
@@ -178,6 +205,7 @@ async fn fetch(
     Period { from, to }: Period,
 ) -> Result<AuditReport, Error> {
     let mut entries: Vec<AuditLine> = Vec::new();
+    let mut verified = None;
     loop {
         let request =
             AuditRequest { from, to, after: entries.last().map_or(0, |line| line.number) };
@@ -185,9 +213,12 @@ async fn fetch(
 
         let is_last = report.entries.len() < PAGE_ENTRIES;
         entries.append(&mut report.entries);
+        // Only the first page describes the chain.
+        let first = verified.take().unwrap_or(report);
         if is_last {
-            return Ok(AuditReport { entries, ..report });
+            return Ok(AuditReport { entries, ..first });
         }
+        verified = Some(first);
         if entries.len() >= MAX_ENTRIES {
             return Err(Error::Declined(format!(
                 "over {MAX_ENTRIES} entries; choose a shorter period"

@@ -1,5 +1,8 @@
 //! A node's audit log file, with one JSON entry per line.
 //!
+//! A full file moves to the directory `audit` beside it, and is then called a *volume*. When a
+//! volume expires, its last entry remains, because the chain continues from it.
+//!
 //! Each entry's hash covers the previous hash, so a change or a removal breaks the chain. All I/O
 //! goes through `sealed`, which encrypts the file if the vault requires it.
 
@@ -12,6 +15,12 @@ use serde::{Deserialize, Serialize};
 use std::io::{self, BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
 use utoipa::ToSchema;
+
+/// The size at which the file becomes a volume.
+const MAX_FILE_BYTES: u64 = 4 << 20;
+
+/// The file, in the directory of the volumes, that holds the last entry to have expired.
+const EXPIRED: &str = "expired.jsonl";
 
 /// An entry of the audit log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -61,6 +70,12 @@ impl AuditLine {
     /// Returns the hash that this entry must have after `before`.
     fn expected_hash(&self, before: &ChainHash) -> String {
         blake3::Hash::from_bytes(self.entry().chain_hash(before)).to_hex().to_string()
+    }
+
+    /// Returns the entry's place in the chain. A malformed hash breaks the chain at the next entry.
+    pub fn link(&self) -> ChainLink {
+        let hash = blake3::Hash::from_hex(&self.hash).map_or([0; 32], |hash| *hash.as_bytes());
+        ChainLink { number: self.number, hash }
     }
 
     pub fn entry(&self) -> AuditEntry {
@@ -120,9 +135,68 @@ impl AuditFile {
         Self(data.join("audit.jsonl"))
     }
 
-    /// Returns all entries. A node that has had none has no file.
-    pub fn entries(&self) -> Result<Vec<AuditLine>, Error> {
-        if self.0.exists() { read(&self.0) } else { Ok(Vec::new()) }
+    pub const fn at(path: PathBuf) -> Self {
+        Self(path)
+    }
+
+    fn volume_dir(&self) -> PathBuf {
+        self.0.with_extension("")
+    }
+
+    /// Returns the volumes in order, each with the number of its last entry, which is its name.
+    fn volumes(&self) -> Result<Vec<(u64, PathBuf)>, Error> {
+        let dir = self.volume_dir();
+        if !dir.is_dir() {
+            return Ok(Vec::new());
+        }
+
+        let mut volumes = Vec::new();
+        for entry in std::fs::read_dir(dir).map_err(self.io_error())? {
+            let path = entry.map_err(self.io_error())?.path();
+            let name = path.file_name().and_then(|name| name.to_str()?.strip_suffix(".jsonl"));
+            if let Some(last) = name.and_then(|name| name.parse().ok()) {
+                volumes.push((last, path));
+            }
+        }
+        volumes.sort();
+        Ok(volumes)
+    }
+
+    /// Returns the link from which the stored entries continue.
+    pub fn start(&self) -> Result<ChainLink, Error> {
+        let expired = read_if_present(&self.volume_dir().join(EXPIRED))?;
+        Ok(expired.last().map_or(ChainLink::GENESIS, AuditLine::link))
+    }
+
+    /// Returns the entries above the number `after`, one volume at a time and then the file's.
+    pub fn parts(
+        &self,
+        after: u64,
+    ) -> Result<impl Iterator<Item = Result<Vec<AuditLine>, Error>> + use<>, Error> {
+        // The file is read first, so that a rotation meanwhile repeats its entries and hides none.
+        let current = read_if_present(&self.0)?;
+        let volumes = self.volumes()?.into_iter().filter(move |(last, _)| *last > after);
+
+        let mut seen = after;
+        Ok(volumes.map(|(_, path)| read(&path)).chain([Ok(current)]).map(move |part| {
+            let lines: Vec<_> = part?.into_iter().skip_while(|line| line.number <= seen).collect();
+            seen = lines.last().map_or(seen, |line| line.number);
+            Ok(lines)
+        }))
+    }
+
+    /// Deletes the volumes whose entries are all older than `limit`.
+    pub fn expire(&self, limit: Timestamp) -> Result<(), Error> {
+        for (_, path) in self.volumes()? {
+            let lines = read(&path)?;
+            if lines.iter().any(|line| line.micros >= limit.micros()) {
+                break;
+            }
+            let last = encode(&lines[lines.len().saturating_sub(1)..]);
+            sealed::write(&self.volume_dir().join(EXPIRED), &last, Content::Data)?;
+            sealed::remove(&path).map_err(self.io_error())?;
+        }
+        Ok(())
     }
 
     pub fn dir(&self) -> Option<&Path> {
@@ -141,8 +215,9 @@ impl AuditFile {
 
     /// Returns the number of the last entry, or 0, after truncating a torn final line.
     pub fn last_number(&self) -> Result<u64, Error> {
+        let rotated = self.volumes()?.last().map_or(self.start()?.number, |(last, _)| *last);
         if !self.0.exists() {
-            return Ok(0);
+            return Ok(rotated);
         }
 
         let text = sealed::read(&self.0).map_err(self.io_error())?;
@@ -151,18 +226,32 @@ impl AuditFile {
             // Drop a torn write, so that the next entry starts on a new line.
             sealed::write(&self.0, &text[..complete_len], Content::Data)?;
         }
-        Ok(read(&self.0)?.last().map_or(0, |line| line.number))
+        Ok(read(&self.0)?.last().map_or(rotated, |line| line.number))
     }
 
     /// Appends entries and fsyncs them.
     pub fn append(&self, lines: &[AuditLine]) -> Result<(), Error> {
-        let mut text = Vec::new();
-        for line in lines {
-            text.extend(serde_json::to_vec(line).unwrap_or_default());
-            text.push(b'\n');
+        let is_full = self.0.metadata().is_ok_and(|file| file.len() >= MAX_FILE_BYTES);
+        if is_full {
+            let volume = self.volume_dir().join(format!("{:012}.jsonl", self.last_number()?));
+            host::files::create_private_dir(&self.volume_dir())?;
+            sealed::rename(&self.0, &volume).map_err(self.io_error())?;
         }
-        sealed::append(&self.0, &text).map_err(self.io_error())
+        sealed::append(&self.0, &encode(lines)).map_err(self.io_error())
     }
+}
+
+fn encode(lines: &[AuditLine]) -> Vec<u8> {
+    let mut text = Vec::new();
+    for line in lines {
+        text.extend(serde_json::to_vec(line).unwrap_or_default());
+        text.push(b'\n');
+    }
+    text
+}
+
+fn read_if_present(path: &Path) -> Result<Vec<AuditLine>, Error> {
+    if path.exists() { read(path) } else { Ok(Vec::new()) }
 }
 
 /// Reads an audit log file, ignoring a torn final line.
@@ -231,5 +320,31 @@ mod tests {
         assert_eq!(file.last_number().unwrap(), 5);
         file.append(&lines[..1]).unwrap();
         assert_eq!(read(&file.0).unwrap().len(), 6);
+    }
+
+    #[test]
+    fn chain_continues_across_volumes_and_their_expiry() {
+        let dir = tempfile::tempdir().unwrap();
+        let file = AuditFile::in_dir(dir.path());
+        let mut hash = ChainLink::GENESIS.hash;
+        for number in 1..=10 {
+            let at = Timestamp::from_micros(number as i64);
+            let detail = "x".repeat(1 << 20).into();
+            let entry = AuditEntry { at, actor: "ann".into(), action: "POST /".into(), detail };
+            hash = entry.chain_hash(&hash);
+            file.append(&[AuditLine::new(number, &entry, &hash)]).unwrap();
+        }
+        let stored = || {
+            let start = file.start().unwrap();
+            let lines: Vec<_> =
+                file.parts(start.number).unwrap().flat_map(Result::unwrap).collect();
+            assert_eq!(verify_chain(&lines, start), []);
+            (lines[0].number, file.last_number().unwrap(), file.volumes().unwrap().len())
+        };
+        assert_eq!(stored(), (1, 10, 2));
+
+        file.expire(Timestamp::from_micros(7)).unwrap();
+
+        assert_eq!(stored(), (5, 10, 1));
     }
 }
