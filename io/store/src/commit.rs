@@ -32,6 +32,8 @@ pub struct Commit {
     /// Examples by finding and index, which must be below
     /// [`MAX_FINDING_EXAMPLES`](domain::limits::MAX_FINDING_EXAMPLES).
     pub examples: Vec<(FindingId, u32, Example)>,
+    /// Settled findings, whose examples are compressed. Releases up to 0.3.0 cannot read those.
+    pub pack_examples: Vec<FindingId>,
     /// Events for the timelines of findings. Beyond [`MAX_MATCHES`], the oldest are evicted.
     pub matches: Vec<Match>,
     /// The offsets that findings have counted. Beyond [`MAX_HIT_LISTS`], the oldest are evicted.
@@ -101,6 +103,9 @@ pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOut
     }
     if !commit.examples.is_empty() {
         examples::write(txn, &commit.examples)?;
+    }
+    if !commit.pack_examples.is_empty() {
+        examples::pack(txn, &commit.pack_examples)?;
     }
     if !commit.hits.is_empty() {
         hits::write(txn, &commit.hits, MAX_HIT_LISTS)?;

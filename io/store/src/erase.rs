@@ -91,9 +91,10 @@ impl StoreView {
             let (key, stored) = entry?;
             let (id, index) = key.value();
             let id = FindingId(id);
-            let example = examples::decode(id, index, stored.value())?;
-            if erasures.covers_example(&example) {
-                found(PersonalRecord::Example(id, index, example.into()));
+            for (index, example) in examples::decode_record(id, index, stored.value())? {
+                if erasures.covers_example(&example) {
+                    found(PersonalRecord::Example(id, index, example.into()));
+                }
             }
         }
 
@@ -160,8 +161,8 @@ impl Covered {
         for id in &self.findings {
             erase_finding(txn, erasures, *id)?;
         }
-        for (FindingId(id), index) in &self.examples {
-            txn.open_table(examples::TABLE)?.remove((*id, *index))?;
+        for (id, index) in &self.examples {
+            examples::remove_one(txn, *id, *index)?;
         }
         for id in &self.labels {
             erase_label(txn, erasures, *id)?;

@@ -2,16 +2,24 @@
 //!
 //! An *example* is one of the few events that a finding keeps as evidence. `record::seal` adds a
 //! version and a checksum to a value, and `record::open` verifies them.
+//!
+//! The examples of a settled finding are *packed* into one compressed record, under the index
+//! [`PACKED`]. They are unpacked before any of them changes.
 
 use crate::error::check_limit;
-use crate::{Result, StoreView, record};
+use crate::{Error, Result, StoreView, record};
 use domain::evidence::ExampleCoverage;
 use domain::limits::MAX_FINDING_EXAMPLES;
-use domain::{Example, FindingId};
+use domain::{Example, FindingId, codec};
 use redb::{ReadableTable, TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<(u128, u32), &[u8]> = TableDefinition::new("examples");
 pub const VERSION: u8 = 1;
+
+const PACKED: u32 = u32::MAX;
+const PACKED_VERSION: u8 = 2;
+
+type Table<'txn> = redb::Table<'txn, (u128, u32), &'static [u8]>;
 
 /// Returns the form of a key that the record's checksum covers.
 fn key_bytes(id: FindingId, index: u32) -> [u8; 20] {
@@ -30,6 +38,7 @@ pub(crate) fn write(txn: &WriteTransaction, examples: &[(FindingId, u32, Example
     let mut replaced = Vec::new();
     for (id, index, example) in examples {
         check_limit("example index", *index as usize, MAX_FINDING_EXAMPLES - 1)?;
+        unpack(&mut table, *id)?;
         let sealed = record::seal(VERSION, &key_bytes(*id, *index), example)?;
         if let Some(old) = table.insert((id.0, *index), sealed.as_slice())? {
             replaced.push((*id, decode(*id, *index, old.value())?));
@@ -60,8 +69,69 @@ pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<(
     Ok(())
 }
 
-pub(crate) fn decode(id: FindingId, index: u32, stored: &[u8]) -> Result<Example> {
+pub(crate) fn remove_one(txn: &WriteTransaction, id: FindingId, index: u32) -> Result<()> {
+    let mut table = txn.open_table(TABLE)?;
+    unpack(&mut table, id)?;
+    table.remove((id.0, index))?;
+    Ok(())
+}
+
+/// Packs the examples of each of `findings` that has any.
+pub(crate) fn pack(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
+    let mut table = txn.open_table(TABLE)?;
+    let mut compressor = zstd::bulk::Compressor::default();
+
+    for &id in findings {
+        let examples = indexed(&table, id)?;
+        if examples.is_empty() {
+            continue;
+        }
+
+        for (index, _) in &examples {
+            table.remove((id.0, *index))?;
+        }
+        let plain = codec::encode(VERSION, &examples)?;
+        let packed = compressor.compress(&plain).map_err(corrupt)?;
+        let sealed = record::seal_bytes(PACKED_VERSION, &key_bytes(id, PACKED), &packed);
+        table.insert((id.0, PACKED), sealed.as_slice())?;
+    }
+    Ok(())
+}
+
+fn unpack(table: &mut Table<'_>, id: FindingId) -> Result<()> {
+    let examples = match table.remove((id.0, PACKED))? {
+        Some(stored) => decode_record(id, PACKED, stored.value())?,
+        None => return Ok(()),
+    };
+
+    for (index, example) in examples {
+        let sealed = record::seal(VERSION, &key_bytes(id, index), &example)?;
+        table.insert((id.0, index), sealed.as_slice())?;
+    }
+    Ok(())
+}
+
+fn corrupt(error: impl std::fmt::Display) -> Error {
+    Error::Corrupt { detail: format!("packed examples: {error}") }
+}
+
+fn decode(id: FindingId, index: u32, stored: &[u8]) -> Result<Example> {
     record::open("examples", VERSION, &key_bytes(id, index), stored)
+}
+
+/// Returns the examples in the record under `index`, each with its own index.
+pub(crate) fn decode_record(
+    id: FindingId,
+    index: u32,
+    stored: &[u8],
+) -> Result<Vec<(u32, Example)>> {
+    if index != PACKED {
+        return Ok(vec![(index, decode(id, index, stored)?)]);
+    }
+
+    let packed = record::open_bytes("examples", PACKED_VERSION, &key_bytes(id, PACKED), stored)?;
+    let plain = zstd::decode_all(packed).map_err(corrupt)?;
+    codec::decode(VERSION, &plain).map_err(corrupt)
 }
 
 /// Returns a finding's examples with their indices, in order.
@@ -73,7 +143,7 @@ pub(crate) fn indexed(
     for entry in table.range((id.0, 0)..=(id.0, u32::MAX))? {
         let (key, stored) = entry?;
         let (_, index) = key.value();
-        examples.push((index, decode(id, index, stored.value())?));
+        examples.extend(decode_record(id, index, stored.value())?);
     }
     Ok(examples)
 }

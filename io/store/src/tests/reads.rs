@@ -147,6 +147,23 @@ fn removed_finding_leaves_no_counts_or_examples() {
 }
 
 #[test]
+fn packed_examples_can_be_read_and_extended() {
+    let store = store();
+    let id = FindingId(1);
+    let numbered = |index: u32| (id, index, Example { raw: index.to_string(), ..example() });
+    let stored = || Vec::from_iter(store.view().unwrap().examples(id).unwrap());
+    let pack = Commit { pack_examples: vec![id, FindingId(2)], ..Commit::default() };
+
+    store.commit(&Commit { examples: [0, 1].map(numbered).into(), ..Commit::default() }).unwrap();
+    store.commit(&pack).unwrap();
+    store.commit(&pack).unwrap();
+    assert_eq!(stored(), [0, 1].map(|index| numbered(index).2));
+
+    store.commit(&Commit { examples: vec![numbered(2)], ..Commit::default() }).unwrap();
+    assert_eq!(stored(), [0, 1, 2].map(|index| numbered(index).2));
+}
+
+#[test]
 fn eviction_selects_least_recently_seen() {
     let disk = SimDisk::new(2);
     let db = redb::Database::builder().create_with_backend(disk.backend()).unwrap();
