@@ -5,11 +5,18 @@
 pub use crate::simulation::{BoxStream, Stream};
 
 use crate::simulation::{self, SimulatedListener};
-use rustix::net::sockopt::set_socket_keepalive;
+use rustix::net::sockopt;
 use std::future::poll_fn;
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs as _};
+use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
+
+/// The silence after which a peer is probed, and the interval and the number of the probes. A peer
+/// that has vanished is dropped after four minutes, where the system's defaults take two hours.
+const KEEPALIVE_IDLE: Duration = Duration::from_secs(120);
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(30);
+const KEEPALIVE_PROBES: u32 = 4;
 
 /// Connects to `host:port`.
 pub async fn connect(address: &str) -> io::Result<BoxStream> {
@@ -23,7 +30,10 @@ fn configure(stream: TcpStream) -> io::Result<BoxStream> {
     // Frames are flushed whole, and Nagle's algorithm would delay heartbeats.
     stream.set_nodelay(true)?;
     // Keepalive frees the slot of a peer that vanished.
-    set_socket_keepalive(&stream, true)?;
+    sockopt::set_socket_keepalive(&stream, true)?;
+    sockopt::set_tcp_keepidle(&stream, KEEPALIVE_IDLE)?;
+    sockopt::set_tcp_keepintvl(&stream, KEEPALIVE_INTERVAL)?;
+    sockopt::set_tcp_keepcnt(&stream, KEEPALIVE_PROBES)?;
     Ok(Box::new(stream))
 }
 
