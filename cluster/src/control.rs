@@ -30,7 +30,7 @@ const VERSION: u8 = 3;
 const NO_LEADER_RETRY_DELAY: Duration = Duration::from_millis(50);
 
 /// The prefix with which every release rejects a request that it cannot decode.
-pub(crate) const UNDECODABLE: &str = "not a message";
+pub const UNDECODABLE: &str = "not a message";
 
 /// The prefix of the refusal of a command that is too new for some member.
 pub(crate) const UNSUPPORTED: &str = "not every member supports";
@@ -104,13 +104,19 @@ pub enum ControlRequest {
     /// Only nodes send it; any node passes it on to the leader.
     TriageIfUnchanged { seen: Box<ReplicatedFinding>, update: Box<TriageUpdate> },
     /// Calls a service of the node; see [`crate::rpc`].
-    Call { service: String, body: Vec<u8> },
+    Call {
+        service: String,
+        #[serde(with = "serde_bytes")]
+        body: Vec<u8>,
+    },
     /// Delivers a node's measurements. It is sent only once all members support sites.
     LoadReport(Box<LoadReport>),
     /// Returns the node's view of the sites.
     Sites,
     /// Lists the revoked certificates. Leader only.
     Revocations,
+    /// Like [`Self::ListFindings`], with [`FindingQuery::skips_settled`].
+    ListUnsettledFindings(Box<FindingQuery>),
 }
 
 /// A response on the control lane.
@@ -167,7 +173,7 @@ pub enum ControlResponse {
     RegionScopes(Box<RegionScopes>),
     Capabilities(Capabilities),
     /// The result of a [`ControlRequest::Call`].
-    CallResult(Vec<u8>),
+    CallResult(#[serde(with = "serde_bytes")] Vec<u8>),
     /// The condition of a [`ControlRequest::TriageIfUnchanged`] failed.
     Conflict,
     Sites(Box<SitesView>),

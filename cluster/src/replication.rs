@@ -17,6 +17,7 @@ mod handlers;
 pub mod limits;
 mod peers;
 mod query;
+mod settled;
 mod status;
 mod wire;
 mod writer;
@@ -25,6 +26,7 @@ mod writes;
 pub use coordination::findings::{ReplicatedFinding, TriageUpdate};
 pub use peers::{ClusterView, GossipPeer};
 pub use query::{Classified, FindingPage, FindingQuery, FindingRank};
+pub use settled::SettledFindings;
 pub use status::{PeerStatus, ReplicationStatus};
 pub use writes::split_batches;
 
@@ -42,10 +44,11 @@ use domain::lock;
 use domain::{FindingId, Timestamp, codec};
 use limits::MAX_CONCURRENT_REPAIRS;
 use redb::StorageBackend;
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
 use std::time::Duration;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
@@ -237,6 +240,7 @@ pub struct Replication {
     counters: Counters,
     peers: OnceLock<ClusterViewFn>,
     filings: Mutex<FilingReplica>,
+    settled: Mutex<Option<Weak<dyn SettledFindings>>>,
 }
 
 impl Replication {
@@ -292,6 +296,7 @@ impl Replication {
             counters: Counters::default(),
             peers: OnceLock::new(),
             filings: Mutex::default(),
+            settled: Mutex::default(),
         })
     }
 
@@ -331,12 +336,14 @@ impl Replication {
         self.cluster_view().peers
     }
 
+    /// Returns a finding. A settled one is returned as it was before it settled.
     pub fn get(&self, id: FindingId) -> Option<ReplicatedFinding> {
         // Apply any new floor first, because the caller may send the record to peers.
         self.apply_floor(&self.cluster_view());
-        lock(&self.shared).state.get(id).cloned()
+        lock(&self.shared).state.find(id).map(Cow::into_owned)
     }
 
+    /// Returns whether a finding is in memory, which a settled one is not.
     pub fn contains(&self, id: FindingId) -> bool {
         lock(&self.shared).state.get(id).is_some()
     }
@@ -353,7 +360,7 @@ impl Replication {
 
     /// Returns the counters of the verdicts that each log has contributed to a finding.
     pub fn counts(&self, id: FindingId) -> Vec<SourceCount> {
-        lock(&self.shared).state.get(id).map_or_else(Vec::new, |record| record.counts().to_vec())
+        lock(&self.shared).state.find(id).map_or_else(Vec::new, |record| record.counts().to_vec())
     }
 
     pub fn status(&self) -> ReplicationStatus {

@@ -350,9 +350,8 @@ async fn list(args: &ListArgs) -> Result<()> {
         admin::query::Query::parse(args.search.as_deref().unwrap_or_default(), admin::now())?;
     let (source, backend) = args.common.open().await?;
     wanted.is_folded = args.folded.then_some(true);
-    wanted.findings = source.matching_ids(&search).await?;
-
     let list = source.incident_list(None).await?;
+    let list = source.prepare_selection(&mut wanted, &search, list).await?;
     let is_json = args.common.output == Output::Json;
     // An incident is folded as noise if its findings resemble false positives.
     let hides_noise = !is_json && !args.folded && args.search.is_none() && args.status.is_none();
@@ -409,6 +408,9 @@ pub fn assignee_names(all: &[Text]) -> String {
 /// Describes the status and the assignees, such as "in-progress, assigned to ann".
 fn describe_state(incident: &IncidentRecord) -> String {
     let mut text = status_name(incident.status).to_owned();
+    if incident.details.is_settled {
+        text += " by itself";
+    }
     if let Some(reason) = incident.closing_reason {
         text += &format!(" as {}", reason.name().replace('_', " "));
     }
@@ -458,6 +460,7 @@ fn field_lines(incident: &IncidentRecord) -> String {
             "detected as",
             incident.annotations.detected_severity.map(|severity| severity.name().into()),
         ),
+        ("tickets", Some(visible(&incident.ticket_list())).filter(|all| !all.is_empty())),
         ("opened", Some(time(incident.opened_at))),
         ("acknowledged", incident.acknowledged_at.map(time)),
         ("contained", incident.contained_at.map(time)),

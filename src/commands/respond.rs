@@ -62,9 +62,9 @@ pub enum RespondCommand {
     Setup(SetupArgs),
     /// Check the credentials and rights of the integrations, without changing anything
     Check(ClusterArgs),
-    /// Recommend playbooks for a finding, with reasons
+    /// Recommend playbooks for a finding, or for each party of an incident, with reasons
     Propose {
-        /// Finding ID
+        /// Finding or incident ID
         finding: String,
         #[command(flatten)]
         common: ClusterArgs,
@@ -224,12 +224,18 @@ async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
     let all = common.open()?.proposals(finding).await?;
     emit(common.output, &json!({ "proposals": all }), || {
         if all.is_empty() {
-            return "no active playbooks; see `watchfire playbook sample --help`".into();
+            return "no active playbooks apply; see `watchfire playbook sample --help`".into();
         }
 
         let mut text: String = all.iter().map(format_proposal).collect();
         if let Some(best) = all.first().filter(|proposal| proposal.is_eligible) {
+            let finding = if finding.starts_with("inc-") { &best.finding } else { finding };
             text += &format!("next: watchfire respond run {:?} --finding {finding}", best.playbook);
+            for (name, value) in &best.values {
+                // Names come from logs, and must stay text when the command is pasted.
+                let quoted = visible(value).replace('\'', r"'\''");
+                _ = write!(text, " --set {name}='{quoted}'");
+            }
         }
         text
     })
@@ -242,7 +248,10 @@ fn format_proposal(proposal: &PlaybookProposal) -> String {
     let mark = if proposal.is_eligible { "" } else { "not applicable: " };
     let name = visible(&proposal.playbook);
     let reason = visible(&proposal.rationale);
-    format!("{name}: {mark}{reason}{duration}\n{}", format_plan(&proposal.plan, "  "))
+    let party = proposal.party.as_ref().map_or_else(String::new, |party| {
+        format!(" for {} {} ({})", party.kind, visible(&party.name), party.role)
+    });
+    format!("{name}{party}: {mark}{reason}{duration}\n{}", format_plan(&proposal.plan, "  "))
 }
 
 fn format_queued(response: &QueuedResponse) -> String {

@@ -150,6 +150,7 @@ mod tests {
             actor_count: 0,
             advice: "Isolate it".into(),
             escalations: Vec::new(),
+            parties: Vec::new(),
         };
         let node = NodeSummary {
             name: "eu-1".into(),

@@ -8,6 +8,8 @@ use crate::support::mock::MockService;
 use crate::support::nodes::NODE_NAMES;
 use crate::support::queries::{items, key};
 use crate::support::wait::until;
+use datapath::receiver::accounting::SourceLimits;
+use domain::MemoryBudget;
 use serde_json::{Value, json};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -57,7 +59,9 @@ fn add_channel(cluster: &Cluster, kind: &str) -> MockService {
         service.accept(body);
         (200, String::new())
     });
-    cluster.run(&format!("notify add to-{kind} {kind} http://{}/ --internal", service.address));
+    // The hosts are too new to tell whether they sleep, so their silence is Low.
+    let url = format!("http://{}/", service.address);
+    cluster.run(&format!("notify add to-{kind} {kind} {url} --internal --severity low"));
     service
 }
 
@@ -105,9 +109,7 @@ fn silent_source_is_reported_once_across_moves_and_restarts() {
     // Its count includes the records at the first node.
     assert!(web["received"].as_u64() > source(&all, "dc1")["received"].as_u64(), "{all}");
     assert!(metrics(cluster.port + 2, &cluster.auth).contains("watchfire_sources_silent 2\n"));
-    until("the overview lists the problem", || {
-        cluster.get_text(0, "/")?.1.contains("host:dc1 has been silent").then_some(())
-    });
+    assert!(!cluster.get_text(0, "/").unwrap().1.contains("has been silent"));
     assert!(cluster.get_text(1, "/sources").unwrap().1.contains("2 sources are silent"));
 
     // The whole cluster restarts, without one of its nodes.
@@ -136,7 +138,9 @@ fn silent_source_is_reported_once_across_moves_and_restarts() {
 
 #[test]
 fn failures_and_limits_are_shown_per_source() {
-    let cluster = Cluster::start();
+    let with_budget = |config: String| format!("memory_mb = 320\n{config}");
+    let cluster = Cluster::start_with(|nodes| nodes.edit_all_configs(with_budget));
+    let limits = SourceLimits::new(MemoryBudget::from_mib(320).unwrap());
     let lines = format!("{LOGON}Dec 22 05:00:01 web1 unheard-of[2]: hello\n");
     std::fs::write(cluster.dir().join("<b>.log"), lines).unwrap();
     cluster.run("send <b>.log");
@@ -152,7 +156,7 @@ fn failures_and_limits_are_shown_per_source() {
             "EventID": 4688, "Channel": "Security",
         })
     };
-    let many: Value = (0..1_200).map(|n| record(format!("pc{n}"))).collect();
+    let many: Value = (0..1_500).map(|n| record(format!("pc{n}"))).collect();
     assert_eq!(cluster.request(1, "POST /api/v1/logs", &many).0, 200);
     let other = key(cluster.dir(), "shipper");
     let sent = http_request(cluster.port + 1, "POST /api/v1/logs", &other, &record("late".into()));
@@ -167,12 +171,12 @@ fn failures_and_limits_are_shown_per_source() {
     assert_eq!(counts("conn.log"), [3, 1, 1]);
     assert_eq!(
         (counts("http:admin"), counts("host:late")),
-        ([1_200, 0, 0].map(Value::from), [1, 0, 0].map(Value::from))
+        ([1_500, 0, 0].map(Value::from), [1, 0, 0].map(Value::from))
     );
     assert_eq!(all["sources"][0]["state"], "degraded");
     assert_eq!(
         (items(&all["sources"]).count(), &all["over_limit"]),
-        (1_005, &json!(["http:admin"]))
+        (limits.per_sender + 5, &json!(["http:admin"]))
     );
     let page = cluster.get_text(0, "/sources?q=.LOG").unwrap().1;
     assert!(page.contains("&lt;b&gt;.log") && !page.contains("host:pc"), "{page}");

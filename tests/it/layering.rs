@@ -14,7 +14,7 @@ const LAYERS: &[&[&str]] = &[
     &["domain"],
     &["packets", "platform"],
     &["unpacking", "fitting", "budgets"],
-    &["enrichment", "erasure", "formatting"],
+    &["enrichment", "erasure", "formatting", "identity"],
     &["traffic", "flow-control", "indicators", "coordination", "forecast", "response"],
     &["parsers", "vault", "models"],
     &["features"],
@@ -57,7 +57,7 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
 ];
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 22] = [
+const ENGINE: [&str; 23] = [
     "built-in",
     "models",
     "features",
@@ -68,6 +68,7 @@ const ENGINE: [&str; 22] = [
     "search",
     "enrichment",
     "domain",
+    "identity",
     "incidents",
     "fitting",
     "entities",
@@ -202,8 +203,8 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("yaml_serde", &["parsers", "rules"], "parsers and rules are written in YAML"),
     (
         "jiff",
-        &["search", "formatting", "parsers", "indicators", "response"],
-        "calendar dates to timestamps; its clock and time zone files are off",
+        &["search", "formatting", "parsers", "indicators", "response", "incidents"],
+        "calendar dates and durations; its clock and time zone files are off",
     ),
     (
         "ndarray",

@@ -151,9 +151,11 @@ impl Cluster {
                 "success": success, "minutes": 1, "hours": 0.5,
             }},
         });
-        if command.to_string().contains("__account__") {
-            playbook["playbook_variables"] =
-                json!({ "__account__": { "type": "string", "external": true } });
+        for variable in ["__account__", "__address__"] {
+            if command.to_string().contains(variable) {
+                playbook["playbook_variables"][variable] =
+                    json!({ "type": "string", "external": true });
+            }
         }
 
         std::fs::write(self.dir().join("playbook.json"), playbook.to_string()).unwrap();

@@ -326,6 +326,9 @@ impl Inner {
             ControlRequest::ListFindings(query) => {
                 findings_response(self.replication.list(&query).await)
             }
+            ControlRequest::ListUnsettledFindings(query) => {
+                findings_response(self.replication.unsettled(&query).await)
+            }
             ControlRequest::ListLabelledFindings(query) => {
                 findings_response(self.replication.labelled(&query).await)
             }

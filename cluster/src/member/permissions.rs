@@ -16,6 +16,7 @@ pub(super) fn required(request: &ControlRequest) -> Permission {
         ControlRequest::Status { .. }
         | ControlRequest::Flags { .. }
         | ControlRequest::ListFindings(_)
+        | ControlRequest::ListUnsettledFindings(_)
         | ControlRequest::ListLabelledFindings(_)
         | ControlRequest::ListFindingsFromSource { .. }
         | ControlRequest::PlacementStatus

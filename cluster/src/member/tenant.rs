@@ -129,6 +129,7 @@ pub(super) const fn is_open_to_tenants(request: &ControlRequest) -> bool {
         | Request::Propose(_)
         | Request::Flags { .. }
         | Request::ListFindings(_)
+        | Request::ListUnsettledFindings(_)
         | Request::Triage { .. }
         | Request::PlacementStatus
         | Request::LeaderPlacementStatus

@@ -18,8 +18,8 @@ impl Replication {
         Arc::clone(lock(&self.shared).state.erasures())
     }
 
-    /// Returns how many findings erasures have changed since the start. When it rises, callers must
-    /// drop their cached findings.
+    /// Returns a number that rises when findings are erased or settle. Callers must then drop their
+    /// cached findings.
     pub fn erased(&self) -> u64 {
         self.counters.erased.load(Ordering::Relaxed)
     }

@@ -7,7 +7,7 @@ use crate::BoxFuture;
 use coordination::digest::BucketId;
 use coordination::findings::{ReplicatedFinding, SourceCount, TriageStatus};
 use domain::lock;
-use domain::{Classification, FindingId, Severity, Timestamp};
+use domain::{Classification, Filing, FindingId, Severity, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -26,6 +26,10 @@ impl FindingRank {
         let severity = Reverse(record.effective_severity());
         Self { severity, last_seen: Reverse(record.last_seen), id: record.id }
     }
+
+    pub const fn parts(self) -> (Severity, Timestamp, FindingId) {
+        (self.severity.0, self.last_seen.0, self.id)
+    }
 }
 
 /// The filter and page position of a listing.
@@ -37,6 +41,10 @@ pub struct FindingQuery {
     pub severity: Option<Severity>,
     /// Whether to exclude closed findings.
     pub open: bool,
+    /// Whether to exclude settled findings, which are closed. The kind of request conveys it,
+    /// because older releases could not decode another field.
+    #[serde(skip)]
+    pub skips_settled: bool,
     /// A substring of the entity's text.
     pub entity: Option<String>,
     /// The rank of the last record on the previous page.
@@ -50,7 +58,15 @@ impl Default for FindingQuery {
     fn default() -> Self {
         let ids = (FindingId(0), FindingId(u128::MAX));
         let limit = MAX_PAGE_RECORDS as u32;
-        Self { ids, severity: None, open: false, entity: None, after: None, limit }
+        Self {
+            ids,
+            severity: None,
+            open: false,
+            skips_settled: false,
+            entity: None,
+            after: None,
+            limit,
+        }
     }
 }
 
@@ -170,6 +186,19 @@ impl Replication {
         })
     }
 
+    /// Returns the findings that have changed since the last call, with `None` for those that are
+    /// gone. It serves the incident service, and no second reader.
+    pub fn take_finding_changes(&self) -> Vec<(FindingId, Option<ReplicatedFinding>)> {
+        let changed = lock(&self.shared).state.take_feed();
+        changed.into_iter().map(|id| (id, lock(&self.shared).state.get(id).cloned())).collect()
+    }
+
+    /// Like [`Self::take_finding_changes`], for the filings.
+    pub fn take_filing_changes(&self) -> Vec<(FindingId, Option<Filing>)> {
+        let changed = self.filings().take_feed();
+        changed.into_iter().map(|id| (id, self.filings().all().get(&id).cloned())).collect()
+    }
+
     /// Returns a digest that changes whenever a finding does.
     pub fn digest(&self) -> u64 {
         lock(&self.shared).state.digests().root()
@@ -178,7 +207,27 @@ impl Replication {
     /// Returns the first page of matches. The lock is released between partitions, so a
     /// concurrently changed finding appears in either version.
     pub fn list<'a>(&'a self, query: &'a FindingQuery) -> BoxFuture<'a, FindingPage> {
-        self.page(query, |_| true)
+        Box::pin(async move {
+            let mut page = self.scan(query, |_| true).await;
+            let settled = self.settled().filter(|settled| settled.count() > 0);
+            let settled_count = settled.as_ref().map_or(0, |settled| settled.count());
+
+            if let Some(settled) = settled.filter(|_| !query.open && !query.skips_settled) {
+                let query = query.clone();
+                let limit = page.limit;
+                // The task fails only at shutdown.
+                let read = platform::task::spawn_blocking(move || settled.page(&query, limit));
+                let (records, matching) = read.await.unwrap_or_default();
+                page.matching += matching - records.len() as u64;
+                records.iter().for_each(|record| page.add(record));
+            }
+            self.finish(page, settled_count)
+        })
+    }
+
+    /// Like [`Self::list`], but without the settled findings.
+    pub async fn unsettled(&self, query: &FindingQuery) -> FindingPage {
+        self.list(&FindingQuery { skips_settled: true, ..query.clone() }).await
     }
 
     /// Like [`Self::list`], but only for classified findings.
@@ -203,27 +252,35 @@ impl Replication {
         query: &'a FindingQuery,
         filter: impl Fn(&ReplicatedFinding) -> bool + Send + 'a,
     ) -> BoxFuture<'a, FindingPage> {
-        Box::pin(async move {
-            let (first_id, last_id) = query.ids;
-            let partitions =
-                BucketId::from_id(first_id).partition..=BucketId::from_id(last_id).partition;
+        Box::pin(async move { self.finish(self.scan(query, filter).await, 0) })
+    }
 
-            let mut page = PageBuilder::new(query);
-            for partition in partitions {
-                let min = BucketId { partition, bucket: 0 }.first().max(first_id);
-                let max = BucketId { partition, bucket: u8::MAX }.last().min(last_id);
-                for record in lock(&self.shared).state.range(min, max) {
-                    if query.matches(record) && filter(record) {
-                        page.add(record);
-                    }
+    async fn scan(
+        &self,
+        query: &FindingQuery,
+        filter: impl Fn(&ReplicatedFinding) -> bool + Send,
+    ) -> PageBuilder {
+        let (first_id, last_id) = query.ids;
+        let partitions =
+            BucketId::from_id(first_id).partition..=BucketId::from_id(last_id).partition;
+
+        let mut page = PageBuilder::new(query);
+        for partition in partitions {
+            let min = BucketId { partition, bucket: 0 }.first().max(first_id);
+            let max = BucketId { partition, bucket: u8::MAX }.last().min(last_id);
+            for record in lock(&self.shared).state.range(min, max) {
+                if query.matches(record) && filter(record) {
+                    page.add(record);
                 }
-                tokio::task::yield_now().await;
             }
+            tokio::task::yield_now().await;
+        }
+        page
+    }
 
-            let matching = page.matching;
-            let records = page.into_records();
-            let known = lock(&self.shared).state.len() as u64;
-            FindingPage { node: self.name.clone(), records, matching, known }
-        })
+    fn finish(&self, page: PageBuilder, settled: u64) -> FindingPage {
+        let matching = page.matching;
+        let known = lock(&self.shared).state.len() as u64 + settled;
+        FindingPage { node: self.name.clone(), records: page.into_records(), matching, known }
     }
 }

@@ -45,9 +45,9 @@ pub use runs::{RESPONSES_STOPPED_FLAG, RunRecord, Runs};
 pub use scopes::RegionScopes;
 pub(crate) use settings::{AUTO_FLAG_PREFIX, overflow_flag};
 pub use settings::{
-    BACKGROUND_SEVERITY_FLAG, CHANNEL_FLAG_PREFIX, ClusterSettings, GcFloor, HIGH_PRIORITY_FLAG,
-    INTERNAL_NETWORKS_FLAG, LEARNING_FLAG_PREFIX, PACKS_DOCUMENT, PARSERS_DOCUMENT,
-    REGION_FLAG_PREFIX, RETENTION_FLAG, is_key_flag, signature_flag,
+    BACKGROUND_QUIET_FLAG, BACKGROUND_SEVERITY_FLAG, CHANNEL_FLAG_PREFIX, ClusterSettings, GcFloor,
+    HIGH_PRIORITY_FLAG, INTERNAL_NETWORKS_FLAG, LEARNING_FLAG_PREFIX, PACKS_DOCUMENT,
+    PARSERS_DOCUMENT, REGION_FLAG_PREFIX, RETENTION_FLAG, is_key_flag, signature_flag,
 };
 pub use sites::Sites;
 pub use snapshot::Error;

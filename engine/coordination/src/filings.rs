@@ -2,6 +2,7 @@
 //!
 //! A *filing* holds the names by which a finding is grouped and searched. It is a CRDT.
 
+use crate::change_feed::ChangeFeed;
 use crate::findings::limits::MAX_RECORDS;
 use domain::entity::hash_bytes;
 use domain::{Filing, Filings, FindingId, codec};
@@ -13,8 +14,8 @@ use std::sync::Arc;
 /// which holds a few hundred filings in a large cluster.
 pub const BUCKETS: usize = 256;
 
-/// Maximum [`Filing::weight`]. A full set of the longest search terms weighs 26 KB.
-pub const MAX_FILING_BYTES: usize = 32 << 10;
+/// Maximum [`Filing::weight`]. A full set of the longest search terms weighs 40 KB.
+pub const MAX_FILING_BYTES: usize = 48 << 10;
 
 #[derive(Debug)]
 pub struct FilingReplica {
@@ -27,6 +28,7 @@ pub struct FilingReplica {
     unsent: BTreeSet<FindingId>,
     /// The filings that changed for any reason, until [`Self::take_changed`].
     changed: BTreeSet<FindingId>,
+    feed: ChangeFeed<FindingId>,
     /// The privacy filter, which removes erased names from each merged filing.
     erasures: Arc<Erasures>,
 }
@@ -39,6 +41,7 @@ impl Default for FilingReplica {
             digests: vec![0; BUCKETS],
             unsent: BTreeSet::new(),
             changed: BTreeSet::new(),
+            feed: ChangeFeed::default(),
             erasures: Arc::default(),
         }
     }
@@ -126,6 +129,11 @@ impl FilingReplica {
         std::mem::take(&mut self.changed)
     }
 
+    /// Like [`Self::take_changed`] for the incidents, which must also learn of removals.
+    pub fn take_feed(&mut self) -> BTreeSet<FindingId> {
+        self.feed.take(self.all.keys().copied())
+    }
+
     /// Sets the filter for all filings that are merged from now on.
     pub fn set_erasures(&mut self, erasures: Arc<Erasures>) {
         self.erasures = erasures;
@@ -149,6 +157,7 @@ impl FilingReplica {
 
     pub fn remove(&mut self, id: FindingId) {
         self.changed.remove(&id);
+        self.feed.note(id);
         self.all.remove(&id);
         if let Some(hash) = self.hashes.remove(&id) {
             self.toggle(id, hash);

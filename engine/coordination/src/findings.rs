@@ -18,13 +18,16 @@ pub mod gc;
 pub mod limits;
 mod record;
 mod sample;
+mod settled;
 mod triage;
 
 pub use counts::{MAX_COUNTS, Overlap, RangeCount, SitePart, SourceCount};
 pub use record::{Error, ReplicatedFinding};
 pub use sample::{SAMPLE_SIZE, TextSample};
+pub use settled::SettledLookup;
 pub use triage::{LwwRegister, TriageState, TriageStatus, TriageUpdate};
 
+use crate::change_feed::ChangeFeed;
 use crate::clock::{HybridClock, Stamp};
 use crate::digest::{self, BucketId, DigestKey, Digests};
 use domain::mutants::{Mutant, is_live};
@@ -75,6 +78,8 @@ pub struct FindingReplica {
     unsent: BTreeSet<FindingId>,
     /// Local and remote changes that have not been persisted.
     dirty: BTreeSet<FindingId>,
+    feed: ChangeFeed<FindingId>,
+    settled: Option<SettledLookup>,
     gc: GcState,
     /// The privacy filter, which removes erased subjects from each merged record.
     erasures: Arc<Erasures>,
@@ -136,6 +141,8 @@ impl FindingReplica {
             overflowed: 0,
             unsent: BTreeSet::new(),
             dirty: BTreeSet::new(),
+            feed: ChangeFeed::default(),
+            settled: None,
             gc: GcState::default(),
             erasures: Arc::default(),
         }
@@ -149,7 +156,7 @@ impl FindingReplica {
         let existing = self.get(record.id);
         record.validate(existing)?;
 
-        if existing.is_none() && !self.quota.admits(record.holder()) {
+        if !self.quota.admits(record.holder()) && self.find(record.id).is_none() {
             self.overflowed += 1;
             // The overflow finding's entity stands for many sources and has no target.
             record.entity = domain::entity::Entity::crowd(None);
@@ -205,7 +212,7 @@ impl FindingReplica {
         update: &TriageUpdate,
         stamp: Stamp,
     ) -> Result<MergeOutcome, Error> {
-        let mut record = self.get(id).ok_or(Error::Unknown { id })?.clone();
+        let mut record = self.find(id).ok_or(Error::Unknown { id })?.into_owned();
         let mut triage = TriageState::default();
         triage.apply(update, stamp);
         record.merge_triage(&triage);
@@ -228,7 +235,7 @@ impl FindingReplica {
 
         let sequence = sequence.unwrap_or(self.gc.sequence + 1);
         let Some(stored) = self.records.get_mut(&record.id) else {
-            return self.insert_new(record, sequence);
+            return self.insert_unless_settled(record, sequence);
         };
 
         // Fast path: most records arrive from several nodes.
@@ -257,6 +264,7 @@ impl FindingReplica {
         self.gc.sequence = self.gc.sequence.max(sequence);
         // Digests are XORs, so this removes the old hash and adds the new one.
         self.digests.toggle(BucketId::from_id(record.id), old_hash ^ hash);
+        self.feed.note(record.id);
         Ok(MergeOutcome::Updated)
     }
 
@@ -287,6 +295,7 @@ impl FindingReplica {
         self.digests.toggle(BucketId::from_id(stored.record.id), stored.hash);
         self.bytes += stored.bytes as usize;
         stored.charge(&mut self.quota);
+        self.feed.note(stored.record.id);
         self.records.insert(stored.record.id, Box::new(stored));
     }
 
@@ -382,6 +391,11 @@ impl FindingReplica {
                 store(&stored.record, stored.sequence);
             }
         }
+    }
+
+    /// Returns the IDs of the records that were added, changed or removed since the last call.
+    pub fn take_feed(&mut self) -> BTreeSet<FindingId> {
+        self.feed.take(self.records.keys().copied())
     }
 
     /// Returns the number of records that wait to be persisted.

@@ -18,6 +18,7 @@
 pub mod agreement;
 pub mod anti_entropy;
 pub mod balancer;
+pub mod change_feed;
 pub mod clock;
 pub mod control_log;
 pub mod digest;

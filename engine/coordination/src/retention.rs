@@ -16,6 +16,11 @@ pub struct Retention {
     pub labels_days: Option<u32>,
     pub samples_days: Option<u32>,
     pub deliveries_days: Option<u32>,
+    /// This period and the next need feature level 5, so they are written only if they are set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub background_days: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub audit_days: Option<u32>,
 }
 
 impl Retention {
@@ -40,6 +45,8 @@ impl Retention {
             labels_days: self.labels_days.or(fallback.labels_days),
             samples_days: self.samples_days.or(fallback.samples_days),
             deliveries_days: self.deliveries_days.or(fallback.deliveries_days),
+            background_days: self.background_days.or(fallback.background_days),
+            audit_days: self.audit_days.or(fallback.audit_days),
         }
     }
 
@@ -49,8 +56,15 @@ impl Retention {
         pairs.any(|(own, other)| own.unwrap_or(u32::MAX) < other.unwrap_or(u32::MAX))
     }
 
-    const fn periods(self) -> [Option<u32>; 5] {
-        let Self { findings_days, archive_days, labels_days, samples_days, deliveries_days } = self;
-        [findings_days, archive_days, labels_days, samples_days, deliveries_days]
+    const fn periods(self) -> [Option<u32>; 7] {
+        [
+            self.findings_days,
+            self.archive_days,
+            self.labels_days,
+            self.samples_days,
+            self.deliveries_days,
+            self.background_days,
+            self.audit_days,
+        ]
     }
 }

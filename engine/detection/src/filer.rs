@@ -11,31 +11,44 @@ mod terms;
 use domain::entity::Entity;
 use domain::event::Value;
 use domain::filing::WeakSignal;
-use domain::targets::{most_frequent_target, replicated_victim, short_name};
+use domain::targets::{most_frequent_target, replicated_victim};
 use domain::terms::{TermKind, TermRank};
 use domain::{Event, Filing, Filings, Finding, FindingId, Host, SiteId, Text, Timestamp, Verdict};
+use identity::{may_be_same_host, short_name};
 use std::collections::BTreeMap;
 
 /// Maximum number of addresses with a name, in all sites of a node.
 const MAX_ADDRESSES: usize = 65_536;
 
 /// The longest label of a DNS name.
-const MAX_NAME_BYTES: usize = 63;
+const MAX_LABEL_BYTES: usize = 63;
+
+/// The longest qualified name, which fits into a term together with any address.
+const MAX_NAME_BYTES: usize = 112;
 
 /// Learns the names that hosts report in their own logs, and files the open findings.
 #[derive(Debug, Default)]
 pub struct Filer {
-    /// The latest name of each address.
+    /// The latest name of each address, with its domain if the log has that.
     names: BTreeMap<(SiteId, Host), Text>,
-    /// The latest address of each of those names.
-    addresses: BTreeMap<(SiteId, Text), Host>,
+    /// The latest address of each of those names. The short name comes first, so that namesakes
+    /// are adjacent.
+    addresses: BTreeMap<(SiteId, Text, Text), Host>,
     /// The open findings about internal addresses whose name is not known yet, and about names
-    /// whose address is not. The site of a finding from before a restart is unknown.
-    unnamed: BTreeMap<(Host, FindingId), Option<SiteId>>,
+    /// whose address is not, by [`host_key`].
+    unnamed: BTreeMap<(Host, FindingId), Waiting>,
     /// The complete filings of the open findings.
     filings: Filings,
     /// The filings that have changed since the last `take_changed`.
     changed: Filings,
+}
+
+/// A finding that lacks the name or the address of its host.
+#[derive(Debug)]
+struct Waiting {
+    /// `None` for a finding from before a restart.
+    site: Option<SiteId>,
+    host: Host,
 }
 
 /// Returns a host's name and address if the record has both.
@@ -56,41 +69,53 @@ fn name_and_address(event: &Event) -> Option<(&str, &Host)> {
         ("windows", "security") => {
             // For an RDP logon, Windows writes the server's own name beside the client's address.
             let name = text("WorkstationName")?;
-            let server = text("Computer").and_then(|computer| computer.split('.').next());
-            let is_server = server.is_some_and(|server| server.eq_ignore_ascii_case(name));
+            let is_server = text("Computer").is_some_and(|server| may_be_same_host(server, name));
             (!is_server).then_some((name, src()?))
         }
         _ => None,
     }
 }
 
-/// Returns the form in which [`Filer`] knows the host that a finding is about.
-fn host_key(finding: &Finding) -> Option<Host> {
-    let Entity::Host(host) = &finding.entity else { return None };
-    Some(short_name(host).map_or_else(|| host.clone(), Host::Name))
+/// Returns the form under which findings wait: an address, or a short name.
+fn host_key(host: &Host) -> Host {
+    match host {
+        Host::Name(name) => Host::Name(short_name(name)),
+        Host::Ip(_) => host.clone(),
+    }
+}
+
+/// Returns a logged name in lower case, or `None` if it cannot be that of a host.
+fn valid_name(name: &str) -> Option<Text> {
+    let Host::Name(name) = Host::parse(name) else { return None };
+    let short = short_name(&name);
+    if matches!(short.as_str(), "" | "-") || short.len() > MAX_LABEL_BYTES {
+        return None;
+    }
+    Some(if name.len() <= MAX_NAME_BYTES { name.to_ascii_lowercase() } else { short })
 }
 
 impl Filer {
     /// Registers a finding from before a restart, so that it is filed once its host's name or
     /// address is learned.
     pub fn restore(&mut self, finding: &Finding) {
-        if let Some(host) = host_key(finding).filter(Host::is_internal) {
-            self.unnamed.insert((host, finding.id), None);
+        if let Entity::Host(host) = &finding.entity
+            && host_key(host).is_internal()
+        {
+            self.wait(None, host, finding.id);
         }
+    }
+
+    fn wait(&mut self, site: Option<SiteId>, host: &Host, id: FindingId) {
+        self.unnamed.insert((host_key(host), id), Waiting { site, host: host.clone() });
     }
 
     /// Learns a host's name from an event, and files the findings that were waiting for it.
     pub fn observe(&mut self, site: SiteId, event: &Event) {
         let Some((name, address @ Host::Ip(_))) = name_and_address(event) else { return };
-        let is_valid =
-            |name: &Text| !matches!(name.as_str(), "" | "-") && name.len() <= MAX_NAME_BYTES;
-        let Some(name) = short_name(&Host::parse(name)).filter(is_valid) else { return };
-        if address.is_loopback() {
-            return;
-        }
+        let Some(name) = valid_name(name).filter(|_| !address.is_loopback()) else { return };
 
         for id in self.take_waiting(site, address) {
-            self.file_name(id, event.time, name.clone());
+            self.file_name(id, event.time, address, &name);
         }
         for id in self.take_waiting(site, &Host::Name(name.clone())) {
             self.file_alias(id, address);
@@ -99,28 +124,54 @@ impl Filer {
     }
 
     /// Makes `name` the latest name of `address`, unless the address is new and the table is full.
-    fn record_name(&mut self, site: SiteId, address: &Host, name: Text) {
+    fn record_name(&mut self, site: SiteId, address: &Host, mut name: Text) {
         let key = (site, address.clone());
-        if self.names.len() >= MAX_ADDRESSES && !self.names.contains_key(&key) {
-            return;
-        }
-
-        if let Some(previous) = self.names.insert(key, name.clone())
-            && previous != name
-        {
-            // The previous name may have moved to another address in the meantime.
-            let previous_key = (site, previous);
-            if self.addresses.get(&previous_key) == Some(address) {
-                self.addresses.remove(&previous_key);
+        match self.names.get(&key) {
+            None if self.names.len() >= MAX_ADDRESSES => return,
+            None => {}
+            // A log without domains must not erase the one that another log has given.
+            Some(previous) if *previous == name || short_name(previous) == name => {
+                name = previous.clone();
+            }
+            Some(previous) => {
+                // The previous name may have moved to another address in the meantime.
+                let previous_key = (site, short_name(previous), previous.clone());
+                if self.addresses.get(&previous_key) == Some(address) {
+                    self.addresses.remove(&previous_key);
+                }
             }
         }
-        self.addresses.insert((site, name), address.clone());
+
+        self.names.insert(key, name.clone());
+        self.addresses.insert((site, short_name(&name), name), address.clone());
+    }
+
+    /// Returns the latest address of the host `name`, unless the name is ambiguous.
+    fn address_of(&self, site: SiteId, name: &str) -> Option<&Host> {
+        let short = short_name(name);
+        let namesakes: Vec<(&Text, &Host)> = self
+            .addresses
+            .range((site, short.clone(), Text::default())..)
+            .take_while(|((own_site, own_short, _), _)| *own_site == site && *own_short == short)
+            .map(|((_, _, full), address)| (full, address))
+            .collect();
+
+        let exact = namesakes.iter().find(|(full, _)| full.eq_ignore_ascii_case(name));
+        let domains = namesakes.iter().filter(|(full, _)| **full != short).count();
+        let similar = || namesakes.iter().find(|(full, _)| may_be_same_host(full, name));
+        exact.or_else(|| similar().filter(|_| domains <= 1)).map(|(_, address)| *address)
     }
 
     /// Removes and returns the findings about `host` that still lack its name or address.
     fn take_waiting(&mut self, site: SiteId, host: &Host) -> Vec<FindingId> {
-        let of_host = (host.clone(), FindingId(0))..=(host.clone(), FindingId(u128::MAX));
-        let waiting = self.unnamed.extract_if(of_host, |_, own| own.is_none_or(|own| own == site));
+        let key = host_key(host);
+        let of_host = (key.clone(), FindingId(0))..=(key, FindingId(u128::MAX));
+        let is_meant = |waiting: &Waiting| match (&waiting.host, host) {
+            _ if waiting.site.is_some_and(|own| own != site) => false,
+            (Host::Name(own), Host::Name(name)) => may_be_same_host(own, name),
+            _ => true,
+        };
+        let waiting = self.unnamed.extract_if(of_host, |_, waiting| is_meant(waiting));
         waiting.map(|((_, id), _)| id).collect()
     }
 
@@ -138,14 +189,19 @@ impl Filer {
             self.changed.insert(finding.id, filing.clone());
         }
 
-        let Some(Host::Name(name)) = host_key(finding) else {
+        // An attack on an address is one on the host that has it.
+        if let Some(target) = event.dst.as_ref().filter(|_| event.is_dst_internal())
+            && let Some(name) = self.names.get(&(site, target.host.clone()))
+        {
+            self.file_synonym(finding.id, &target.host, &name.clone());
+        }
+
+        let Entity::Host(host @ Host::Name(name)) = &finding.entity else {
             return self.add_name(site, finding, event);
         };
-        match self.addresses.get(&(site, name.clone())).cloned() {
+        match self.address_of(site, name).cloned() {
             Some(address) => self.file_alias(finding.id, &address),
-            None => {
-                self.unnamed.insert((Host::Name(name), finding.id), Some(site));
-            }
+            None => self.wait(Some(site), host, finding.id),
         }
     }
 
@@ -163,9 +219,9 @@ impl Filer {
             return;
         }
         match self.names.get(&(site, address.clone())) {
-            Some(name) => self.file_name(finding.id, event.time, name.clone()),
+            Some(name) => self.file_name(finding.id, event.time, address, &name.clone()),
             None if is_marked || address.is_internal() => {
-                self.unnamed.insert((address.clone(), finding.id), Some(site));
+                self.wait(Some(site), address, finding.id);
             }
             None => {}
         }
@@ -174,19 +230,26 @@ impl Filer {
     /// Files a weak signal, a score just below the alert threshold. It has no open finding, so it
     /// is only published and not retained.
     pub fn add_signal(&mut self, site: SiteId, signal: WeakSignal) {
-        let host_name = match &signal.entity {
-            Entity::Host(host) => self.names.get(&(site, host.clone())),
-            _ => None,
-        };
-        let host_name = host_name.map(|name| (signal.time, name.clone()));
+        let mut filing = Filing::default();
+        if let Entity::Host(address) = &signal.entity
+            && let Some(name) = self.names.get(&(site, address.clone()))
+        {
+            filing = name_filing(signal.time, address, name);
+        }
 
         let id = signal.id();
-        let filing = Filing { host_name, signal: Some(Box::new(signal)), ..Filing::default() };
+        filing.signal = Some(Box::new(signal));
         self.changed.entry(id).or_default().join(&filing);
     }
 
-    fn file_name(&mut self, id: FindingId, time: Timestamp, name: Text) {
-        self.file(id, &Filing { host_name: Some((time, name)), ..Filing::default() });
+    fn file_name(&mut self, id: FindingId, time: Timestamp, address: &Host, name: &str) {
+        self.file(id, &name_filing(time, address, name));
+    }
+
+    fn file_synonym(&mut self, id: FindingId, address: &Host, name: &str) {
+        let mut filing = Filing::default();
+        filing.terms.add(TermKind::Synonym, TermRank::LAST, &identity::synonym(address, name));
+        self.file(id, &filing);
     }
 
     fn file_alias(&mut self, id: FindingId, address: &Host) {
@@ -220,8 +283,18 @@ impl Filer {
 
     pub fn remove(&mut self, closed: &Finding) {
         self.filings.remove(&closed.id);
-        if let Some(host) = host_key(closed) {
-            self.unnamed.remove(&(host, closed.id));
+        if let Entity::Host(host) = &closed.entity {
+            self.unnamed.remove(&(host_key(host), closed.id));
         }
     }
+}
+
+/// Returns the filing of a finding about `address`. Every release reads the short name, and the
+/// synonym adds the domain.
+fn name_filing(time: Timestamp, address: &Host, name: &str) -> Filing {
+    let mut filing = Filing { host_name: Some((time, short_name(name))), ..Filing::default() };
+    if name.contains('.') {
+        filing.terms.add(TermKind::Synonym, TermRank::LAST, &identity::synonym(address, name));
+    }
+    filing
 }

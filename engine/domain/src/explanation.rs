@@ -163,6 +163,10 @@ pub struct Incident {
     /// The reasons why findings were escalated or joined, one sentence each.
     #[serde(default)]
     pub escalations: Vec<String>,
+    /// The attackers and their victims, by role. They are sent separately, because older releases
+    /// could not decode an incident with another field.
+    #[serde(skip)]
+    pub parties: Vec<crate::Party>,
 }
 
 impl Incident {

@@ -54,12 +54,6 @@ pub fn replicated_targets(finding: &Finding) -> impl Iterator<Item = &Text> {
     targets.into_iter().take(REPLICATED_INDICATORS)
 }
 
-/// Returns a host's lowercase name without its domain, or `None` for an address.
-pub fn short_name(host: &Host) -> Option<Text> {
-    let Host::Name(name) = host else { return None };
-    Some(name.split('.').next().unwrap_or(name).to_ascii_lowercase().into())
-}
-
 /// Returns the number of events per target host.
 pub fn target_counts<'a>(findings: impl IntoIterator<Item = &'a Finding>) -> BTreeMap<Host, u64> {
     let mut counts = BTreeMap::new();

@@ -41,8 +41,25 @@ pub enum TermKind {
     Criticality,
     Country,
     Asn,
+    /// The remote host from which a logon or session came. This kind and those below are
+    /// *observations*, which need feature level 5.
+    Origin,
+    /// The host that a logon or a remote session reached.
+    Destination,
+    /// The fullest name of an account that acted, such as `CORP\ann` or an ARN.
+    Principal,
+    /// An access key that was used or created.
+    Key,
+    /// An address, SID or UID, then a space, and the name that it stood for.
+    Synonym,
 }
 
+impl TermKind {
+    /// Returns whether terms of this kind identify the parties of an incident.
+    pub fn is_observation(self) -> bool {
+        self >= Self::Origin
+    }
+}
 /// The priority of a term. The smallest is kept: the most severe event, then the earliest in its
 /// hour. Later events therefore rarely change a full set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -118,6 +135,15 @@ impl Terms {
 
     pub fn retain(&mut self, keep: impl Fn(&str) -> bool) {
         self.0.retain(|(_, _, text)| keep(text));
+    }
+
+    pub fn has_observations(&self) -> bool {
+        self.0.last().is_some_and(|(kind, ..)| kind.is_observation())
+    }
+
+    /// Removes the terms that releases up to 0.3.0 cannot decode.
+    pub fn remove_observations(&mut self) {
+        self.0.retain(|(kind, ..)| !kind.is_observation());
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (TermKind, &str)> {

@@ -10,7 +10,7 @@
 mod records;
 mod subject;
 
-pub use subject::{MAX_PROFILE_KEYS, NameError, Subject, SubjectId};
+pub use subject::{LEGACY_PROFILE_KEYS, MAX_PROFILE_KEYS, NameError, Subject, SubjectId};
 
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};

@@ -11,8 +11,10 @@ use std::sync::LazyLock;
 
 const MIN_NAME_BYTES: usize = 3;
 const MAX_NAME_BYTES: usize = 160;
-/// Enough for several spellings of an account on every supported platform.
-pub const MAX_PROFILE_KEYS: usize = 96;
+/// Enough for hundreds of spellings of an account on every supported platform.
+pub const MAX_PROFILE_KEYS: usize = 4_096;
+/// The limit below feature level 5.
+pub const LEGACY_PROFILE_KEYS: usize = 96;
 
 /// The key is public, so that an erasure list applies to a rebuilt cluster too. Whoever guesses a
 /// name can therefore confirm it.
@@ -86,13 +88,28 @@ impl Subject {
 
     /// Adds the keys under which detection stores the subject's state, the likeliest first.
     #[must_use]
-    pub fn with_profiles(mut self, keys: impl IntoIterator<Item = u64>) -> Self {
+    pub fn with_profiles(self, keys: impl IntoIterator<Item = u64>) -> Self {
+        self.with_profiles_up_to(keys, MAX_PROFILE_KEYS)
+    }
+
+    /// Like [`Self::with_profiles`], with a lower limit.
+    #[must_use]
+    pub fn with_profiles_up_to(
+        mut self,
+        keys: impl IntoIterator<Item = u64>,
+        limit: usize,
+    ) -> Self {
         for key in keys {
-            if self.profiles.len() < MAX_PROFILE_KEYS {
+            if self.profiles.len() < limit {
                 self.profiles.insert(key_digest(key));
             }
         }
         self
+    }
+
+    /// Returns whether the subject needs feature level 5.
+    pub fn has_many_profiles(&self) -> bool {
+        self.profiles.len() > LEGACY_PROFILE_KEYS
     }
 
     /// Returns whether profile keys may have been left out.

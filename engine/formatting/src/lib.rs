@@ -189,6 +189,18 @@ pub const fn severity_key(severity: Severity) -> &'static str {
     }
 }
 
+/// Lists the first few of `parties` by name, in printable form.
+pub fn party_names(parties: &[domain::Party]) -> String {
+    const MAX_NAMES: usize = 4;
+
+    let mut names: Vec<String> =
+        parties.iter().take(MAX_NAMES).map(|party| visible(&party.name)).collect();
+    if parties.len() > MAX_NAMES {
+        names.push("others".into());
+    }
+    list(&names)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

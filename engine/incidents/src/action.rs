@@ -12,8 +12,8 @@ mod annotate;
 use crate::annotation::{Annotation, MAX_PINS, MAX_TAG_CHARS, MAX_TAGS};
 use crate::journal::{Log, pair};
 use crate::record::{Change, ClosingReason, Comment, MAX_COMMENT_BYTES, Marker, Record, after};
-use crate::snapshot::{assignee, label, status};
-use crate::{CommentId, IncidentId, IncidentRecord, Snapshot};
+use crate::triage::{assignee, label, status};
+use crate::{CommentId, Derivation, IncidentId, IncidentRecord};
 use coordination::clock::Stamp;
 use coordination::findings::limits::MAX_ASSIGNEE_BYTES;
 use coordination::findings::{TriageState, TriageStatus, TriageUpdate};
@@ -80,6 +80,11 @@ pub enum Action {
 }
 
 impl Action {
+    /// Returns the second incident that the action concerns, if there is one.
+    pub const fn other_incident(&self) -> Option<IncidentId> {
+        if let Self::Merge(other) = self { Some(*other) } else { None }
+    }
+
     /// Describes the request for the audit log. It omits a comment's text, which can be erased.
     pub fn describe(&self, id: IncidentId) -> String {
         match self {
@@ -145,7 +150,7 @@ pub struct Effects {
 }
 
 struct Planner<'a> {
-    snapshot: &'a Snapshot,
+    derivation: &'a Derivation,
     incident: &'a IncidentRecord,
     author: &'a Text,
     stamp: Stamp,
@@ -154,7 +159,7 @@ struct Planner<'a> {
     moved: BTreeSet<FindingId>,
 }
 
-impl Snapshot {
+impl Derivation {
     /// Plans an action of `author` on the incident that `id` resolves to. An action that changes
     /// nothing has no effects.
     pub fn plan(
@@ -176,7 +181,7 @@ impl Snapshot {
         let log = self.journal.logs.get(&incident.id);
         let stamp = log.and_then(Log::last_stamp).map_or(stamp, |latest| after(stamp, latest));
         let mut planner = Planner {
-            snapshot: self,
+            derivation: self,
             incident,
             author,
             stamp,
@@ -198,7 +203,7 @@ impl Snapshot {
 
         if !planner.effects.records.is_empty() {
             planner.pin(incident);
-            // The plan builds on this snapshot's filing, which may not be stored yet.
+            // The plan builds on this derivation's filing, which may not be stored yet.
             planner.effects.records.extend(self.changes.iter().cloned());
         }
         Ok(planner.effects)
@@ -231,7 +236,7 @@ impl Planner<'_> {
     /// Keeps an incident's findings in it, even if another node moves them at the same time.
     fn pin(&mut self, incident: &IncidentRecord) {
         for finding in incident.findings().filter(|finding| !self.moved.contains(finding)) {
-            if let Some(filed) = self.snapshot.records.membership(finding)
+            if let Some(filed) = self.derivation.records.membership(finding)
                 && !filed.marker.is_pinned
             {
                 let marker = Marker { is_pinned: true, stamp: self.stamp };
@@ -279,7 +284,8 @@ impl Planner<'_> {
     /// shows as [`TriageState::overtaken_at`].
     fn confirm_severities(&mut self) {
         for finding in self.incident.findings() {
-            let chosen = self.snapshot.triage.get(&finding).and_then(TriageState::current_severity);
+            let chosen =
+                self.derivation.triage.get(&finding).and_then(TriageState::current_severity);
             let update = TriageUpdate { severity: Some(chosen), ..TriageUpdate::default() };
             self.effects.findings.push((finding, update));
         }
@@ -288,7 +294,7 @@ impl Planner<'_> {
     /// Removes other users' assignments of single findings, which then follow the incident's.
     fn release_findings(&mut self, successor: Option<&Text>) {
         for finding in self.incident.findings() {
-            let own = assignee(self.snapshot.triage.get(&finding));
+            let own = assignee(self.derivation.triage.get(&finding));
             if own.is_some() && own != successor {
                 let update = TriageUpdate { assignee: Some(None), ..TriageUpdate::default() };
                 self.effects.findings.push((finding, update));
@@ -300,7 +306,7 @@ impl Planner<'_> {
     /// both are the same incident.
     fn assign(&mut self, id: IncidentId, assignee: Option<Text>, merged: IncidentId) {
         let mut clock = VClock::new();
-        for log in [id, merged].iter().filter_map(|id| self.snapshot.journal.logs.get(id)) {
+        for log in [id, merged].iter().filter_map(|id| self.derivation.journal.logs.get(id)) {
             clock.merge(log.assignee().read_ctx().add_clock);
         }
 
@@ -319,7 +325,7 @@ impl Planner<'_> {
         wanted: TriageStatus,
         reason: Option<ClosingReason>,
     ) {
-        let triage = self.snapshot.triage.get(&finding);
+        let triage = self.derivation.triage.get(&finding);
         let new_label = match (reason, label(triage)) {
             (Some(ClosingReason::TruePositive), _) => Some(Classification::TruePositive),
             (Some(ClosingReason::FalsePositive), _) => Some(Classification::FalsePositive),
@@ -373,7 +379,7 @@ impl Planner<'_> {
     }
 
     fn comments(&self) -> &[Comment] {
-        self.snapshot.journal.logs.get(&self.incident.id).map_or(&[], |log| &log.comments)
+        self.derivation.journal.logs.get(&self.incident.id).map_or(&[], |log| &log.comments)
     }
 
     fn comment(&mut self, text: &str) -> Result<(), Error> {
@@ -406,7 +412,7 @@ impl Planner<'_> {
     }
 
     fn merge(&mut self, id: IncidentId) -> Result<(), Error> {
-        let other = self.snapshot.list.resolve(id).ok_or(Error::UnknownIncident(id))?;
+        let other = self.derivation.list.resolve(id).ok_or(Error::UnknownIncident(id))?;
         if other.id == self.incident.id {
             return Err(Error::AlreadyMerged(id));
         }
@@ -417,7 +423,7 @@ impl Planner<'_> {
         // Repeat the surviving assignment. Otherwise the later assignment of the two incidents
         // could win, even if it removed an assignee.
         let was_assigned = |incident: &IncidentRecord| {
-            let log = self.snapshot.journal.logs.get(&incident.id);
+            let log = self.derivation.journal.logs.get(&incident.id);
             log.is_some_and(|log| !log.assignee().read().val.is_empty())
         };
         let (kept, merged) = if self.incident.assignees.is_empty() {
@@ -444,7 +450,7 @@ impl Planner<'_> {
         }
 
         // Each finding yields a few possible incident IDs. Take the first that is unused.
-        let journal = &self.snapshot.journal;
+        let journal = &self.derivation.journal;
         let new = moved
             .iter()
             .flat_map(|finding| IncidentId::candidates(*finding))
@@ -466,7 +472,7 @@ impl Planner<'_> {
         }
 
         for finding in &moved {
-            let filed = self.snapshot.records.membership(*finding);
+            let filed = self.derivation.records.membership(*finding);
             let stamp = filed.map_or(self.stamp, |filed| after(self.stamp, filed.marker.stamp));
             let marker = Marker { is_pinned: true, stamp };
             self.effects.records.push(Record::Membership {
@@ -485,7 +491,7 @@ impl Planner<'_> {
         }
 
         let own: Vec<_> = self
-            .snapshot
+            .derivation
             .journal
             .merged_pairs()
             .filter(|&(one, other)| one == alias || other == alias)

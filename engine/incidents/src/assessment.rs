@@ -7,39 +7,41 @@ use crate::Records;
 use crate::grouping::{Benign, Escalations};
 use crate::risk::relevance::Estimates;
 use crate::risk::{RiskIndex, TriagedFinding};
+use crate::settings::Settings;
+use crate::triage::{Triage, label};
 use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
 use domain::{Classification, Filings, Finding, FindingId, Timestamp};
-use rules::Chains;
-use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// The escalations and relevance of the findings, and the risk of their entities.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Assessment {
-    pub escalations: Escalations,
-    pub risk: RiskIndex,
-    relevance: Estimates,
+    pub escalations: Arc<Escalations>,
+    pub risk: Arc<RiskIndex>,
+    pub(crate) relevance: Arc<Estimates>,
 }
 
 impl Assessment {
-    /// Assesses `findings`. `chains` are the custom attack chains, `triage` holds the analysts'
-    /// decisions, and `records` tell when each finding was filed under its incident.
+    /// Estimates the relevance of `all` findings, and escalates those in `context`, which must hold
+    /// all that can affect each other. The risk is left to [`Self::index_risk`].
     pub(crate) fn new(
-        findings: &[&Finding],
+        all: &[&Finding],
+        context: &[&Finding],
         filings: &Filings,
-        chains: &Chains,
-        triage: &BTreeMap<FindingId, TriageState>,
-        records: &Records,
-        now: Timestamp,
+        triage: &Triage,
+        settings: Settings<'_>,
     ) -> Self {
-        let (mut relevance, mut benign) = estimate_relevance(findings, filings, triage);
-
+        let (mut relevance, benign) = estimate_relevance(all, filings, triage);
         // Closed findings are included: the attack still happened, and can escalate others.
-        let mut escalations = Escalations::new(findings, filings, chains, &benign);
+        let mut escalations = Escalations::new(context, filings, settings.chains, &benign);
+        escalations.background_severity = settings.background_severity;
+
         // A finding that takes part in an escalation is not noise after all. `unfold` returns it to
         // the analysts' queue with a neutral estimate.
-        for id in benign.noise.extract_if(.., |id| escalations.involves(*id)) {
+        for id in benign.noise.into_iter().filter(|id| escalations.involves(*id)) {
             relevance.unfold(id);
         }
+
         // The severity that an analyst chose overrides an escalation.
         for (id, state) in triage {
             if state.current_severity().is_some() {
@@ -47,19 +49,41 @@ impl Assessment {
             }
         }
 
-        let triaged: Vec<_> = findings
-            .iter()
-            .map(|finding| TriagedFinding {
+        Self { escalations: escalations.into(), risk: Arc::default(), relevance: relevance.into() }
+    }
+
+    /// Indexes the risk that `findings` cause. `records` tell when each of them was filed.
+    pub(crate) fn index_risk(
+        &mut self,
+        findings: &[&Finding],
+        filings: &Filings,
+        triage: &Triage,
+        records: &Records,
+        now: Timestamp,
+    ) {
+        let triaged = self.with_triage(findings, triage, records, now);
+        self.risk = RiskIndex::new(&triaged, filings, &self.escalations, now).into();
+    }
+
+    pub(crate) fn with_triage<'a>(
+        &self,
+        findings: &[&'a Finding],
+        triage: &Triage,
+        records: &Records,
+        now: Timestamp,
+    ) -> Vec<TriagedFinding<'a>> {
+        let with_triage = |finding: &&'a Finding| {
+            let state = triage.get(&finding.id);
+            let filed = records.membership(finding.id);
+            let is_false = label(state) == Some(Classification::FalsePositive);
+            TriagedFinding {
                 finding,
-                filed_at: records
-                    .membership(finding.id)
-                    .map_or(now, |filed| filed.marker.stamp.wall),
-                closed_at: triage.get(&finding.id).and_then(closed_at),
-                is_benign: benign.contains(finding.id),
-            })
-            .collect();
-        let risk = RiskIndex::new(&triaged, filings, &escalations, now);
-        Self { escalations, risk, relevance }
+                filed_at: filed.map_or(now, |filed| filed.marker.stamp.wall),
+                closed_at: state.and_then(closed_at),
+                is_benign: is_false || self.is_noise(finding.id),
+            }
+        };
+        findings.iter().map(with_triage).collect()
     }
 
     /// Returns the probability that a finding is a true positive. Its own label decides, and
@@ -99,9 +123,9 @@ impl Assessment {
 fn estimate_relevance(
     findings: &[&Finding],
     filings: &Filings,
-    triage: &BTreeMap<FindingId, TriageState>,
+    triage: &Triage,
 ) -> (Estimates, Benign) {
-    let label_of = |finding: &Finding| triage.get(&finding.id)?.classification.get().copied()?;
+    let label_of = |finding: &Finding| label(triage.get(&finding.id));
 
     let mut benign = Benign::default();
     let mut labelled = Vec::new();

@@ -28,18 +28,20 @@
 
 mod assignment;
 mod background;
-mod cascade;
+pub(crate) mod cascade;
 mod escalation;
 mod extent;
 mod intrusions;
 mod joins;
-mod network_sweeps;
+pub(crate) mod network_sweeps;
+pub(crate) mod parties;
 mod recommendations;
-pub mod subjects;
+pub(crate) mod subjects;
 mod text;
 mod weak_signals;
 
 pub use background::{BackgroundSeverity, UnknownBackgroundSeverity, is_attempt};
+pub(crate) use escalation::may_be_step;
 pub use escalation::{Benign, Escalation, Escalations};
 pub use extent::Extent;
 pub use intrusions::Precedence;
@@ -52,6 +54,7 @@ use features::server_names;
 use rules::Chains;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use subjects::{Names, Subjects};
 
 /// Minimum number of internal hosts that an external entity must reach to get its own incident.
 /// Fewer is Internet background noise.
@@ -69,7 +72,7 @@ const MAX_PAUSE_SECS: f64 = weak_signals::WINDOW_SECS;
 
 /// A set of finding classes that call for the same response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum ClassFamily {
+pub(crate) enum ClassFamily {
     Reconnaissance,
     Credentials,
     Compromise,
@@ -119,7 +122,7 @@ impl ClassFamily {
 
 /// The grouping key of an incident. The incident ID is derived from its canonical text.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum IncidentKey {
+pub(crate) enum IncidentKey {
     /// An internal entity and all of its activity.
     Internal(Entity),
     /// An external entity that reaches many internal hosts.
@@ -157,14 +160,18 @@ impl IncidentKey {
 }
 
 /// The findings that share a key.
-struct FindingGroup<'a> {
-    key: IncidentKey,
-    findings: Vec<&'a Finding>,
+pub(crate) struct FindingGroup<'a> {
+    pub key: IncidentKey,
+    pub findings: Vec<&'a Finding>,
     /// The number of earlier groups with this key.
     episode: usize,
 }
 
-impl FindingGroup<'_> {
+impl<'a> FindingGroup<'a> {
+    pub(crate) const fn new(key: IncidentKey, findings: Vec<&'a Finding>) -> Self {
+        Self { key, findings, episode: 0 }
+    }
+
     fn id(&self) -> Text {
         let text = match self.episode {
             0 => self.key.text(),
@@ -364,17 +371,12 @@ fn build_incident(
     ids.sort_unstable();
     let top_actors = actors.iter().take(MAX_FINDING_INDICATORS);
 
-    // The second argument of `steps` says whether the main finding is about an internal entity.
-    let advice = match &group.key {
-        IncidentKey::Background { .. } if main.class == FindingClass::BruteForce => {
-            recommendations::background_guessing_steps()
-        }
-        _ if main.class == FindingClass::BruteForce && has_hostile_logon(group, filings) => {
-            recommendations::break_in_steps(main)
-        }
-        IncidentKey::Intrusion(source) => recommendations::steps(main, main.entity != *source),
-        key => recommendations::steps(main, matches!(key, IncidentKey::Internal(_))),
-    };
+    let advice = recommendations::advice(group, has_hostile_logon(group, filings), filings);
+
+    // The background keeps the names that its logs use, and so depends on no other finding.
+    let is_background = matches!(group.key, IncidentKey::Background { .. });
+    let names = if is_background { &Names::default() } else { &escalations.names };
+    let weighed = findings.iter().map(|&finding| (finding, escalations.severity(finding)));
 
     Incident {
         id: group.id(),
@@ -403,6 +405,7 @@ fn build_incident(
         actor_count: actors.len() as u64,
         advice: advice.join(" "),
         escalations: reasons,
+        parties: parties::derive(weighed, Subjects { names, filings }),
         actors: top_actors.map(|actor| (actor.entity.to_string().into(), actor.count)).collect(),
     }
 }
@@ -421,10 +424,27 @@ pub fn group_with(
     filings: &Filings,
     escalations: &Escalations,
 ) -> Vec<Incident> {
-    let groups = assignment::assign(findings, filings, escalations);
-    let groups = joins::join_hosts(groups, filings);
-    let groups = joins::join_chains(groups, escalations);
+    let findings: Vec<&Finding> = findings.iter().collect();
+    describe(partition(&findings, filings, escalations), filings, escalations)
+}
 
+/// Divides findings by the key of their incident.
+pub(crate) fn partition<'a>(
+    findings: &[&'a Finding],
+    filings: &Filings,
+    escalations: &Escalations,
+) -> Vec<FindingGroup<'a>> {
+    let groups = assignment::assign(findings, filings, escalations);
+    let groups = joins::join_identities(groups, Subjects { names: &escalations.names, filings });
+    joins::join_chains(groups, escalations)
+}
+
+/// Builds the incidents of some groups, in the order of [`group`]. Each depends only on its group.
+pub(crate) fn describe(
+    groups: Vec<FindingGroup<'_>>,
+    filings: &Filings,
+    escalations: &Escalations,
+) -> Vec<Incident> {
     let mut ranked = Vec::new();
     for group in groups.into_iter().flat_map(FindingGroup::into_episodes) {
         let precedence = escalations.precedence(group.findings.iter().copied());

@@ -6,7 +6,7 @@
 
 use crate::journal::Log;
 use crate::record::{AttachmentKind, Change, Comment, ResponseStep};
-use crate::{CommentId, IncidentId, PinnedEvent, Snapshot};
+use crate::{CommentId, Derivation, IncidentId, PinnedEvent};
 use coordination::clock::Stamp;
 use coordination::findings::TriageStatus;
 use domain::{Text, Timestamp};
@@ -94,6 +94,7 @@ impl HistoryItem {
             Change::Response { run, playbook, step } => {
                 format!("{} the response “{playbook}” (run {run})", response_verb(*step))
             }
+            Change::Ticket { channel, number } => format!("opened {number} in {channel}"),
             Change::Moved { to, findings } => {
                 format!("moved {} from {own} to {to}", count(findings))
             }
@@ -114,7 +115,7 @@ const fn response_verb(step: ResponseStep) -> &'static str {
     }
 }
 
-impl Snapshot {
+impl Derivation {
     /// Returns the history of the incident whose leading ID is `id`, oldest first.
     pub fn history(&self, id: IncidentId) -> Vec<HistoryItem> {
         let Some(log) = self.journal.logs.get(&id) else { return Vec::new() };

@@ -3,6 +3,7 @@
 use domain::{Finding, FindingId, Text};
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use std::ops::RangeInclusive;
 use std::str::FromStr;
 
 const ID_BITS: u32 = 48;
@@ -53,6 +54,18 @@ impl IncidentId {
     /// Returns the lowest finding ID that can be the anchor.
     pub(crate) const fn lowest_anchor(self) -> FindingId {
         FindingId(((self.0 >> GENERATION_BITS) as u128) << ANCHOR_SHIFT)
+    }
+
+    /// Returns the IDs of the findings that can be the anchor.
+    pub const fn anchors(self) -> RangeInclusive<FindingId> {
+        let lowest = self.lowest_anchor();
+        lowest..=FindingId(lowest.0 | ((1 << ANCHOR_SHIFT) - 1))
+    }
+
+    /// Returns the IDs whose anchor is `finding`.
+    pub(crate) const fn anchored_by(finding: FindingId) -> RangeInclusive<Self> {
+        let first = Self::first(finding);
+        first..=Self(first.0 | ((1 << GENERATION_BITS) - 1))
     }
 }
 

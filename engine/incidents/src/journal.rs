@@ -57,6 +57,24 @@ impl Log {
         attached.iter().filter_map(|tag| tag.text.val.as_deref().map(Text::from)).collect()
     }
 
+    /// Returns the IDs of the playbook runs that have started.
+    pub(crate) fn runs(&self) -> Vec<Text> {
+        let started = |entry: &Entry| match &entry.change {
+            Change::Response { run, step: crate::ResponseStep::Started, .. } => Some(run.clone()),
+            _ => None,
+        };
+        self.entries.iter().filter_map(started).collect()
+    }
+
+    /// Returns the first ticket of each notification channel.
+    pub(crate) fn tickets(&self) -> BTreeMap<Text, Text> {
+        let tickets = self.entries.iter().rev().filter_map(|entry| match &entry.change {
+            Change::Ticket { channel, number } => Some((channel.clone(), number.clone())),
+            _ => None,
+        });
+        tickets.collect()
+    }
+
     pub(crate) fn is_merged_by_person(&self) -> bool {
         let mut by_people = self.entries.iter().filter(|entry| entry.author.is_some());
         by_people.any(|entry| matches!(entry.change, Change::Merged { .. }))
@@ -85,7 +103,10 @@ impl Log {
     pub(crate) fn visible_entries(&self) -> impl Iterator<Item = Entry> {
         let mut known = Reach::default();
         let mut opened = BTreeSet::new();
-        self.entries.iter().cloned().filter_map(move |entry| {
+        // An incident lists its tickets, and clients of 0.3.0 could not decode those entries.
+        let entries =
+            self.entries.iter().filter(|entry| !matches!(entry.change, Change::Ticket { .. }));
+        entries.cloned().filter_map(move |entry| {
             let Change::Reached(reach) = &entry.change else { return Some(entry) };
             let is_initial = opened.insert(entry.incident);
             let growth = known.extend(reach).filter(|_| !is_initial)?;

@@ -3,8 +3,9 @@
 //! [`grouping`] decides which findings belong together, and escalates them in their context.
 //!
 //! [`Records`] is a CRDT that holds each finding's incident, and each incident's history and
-//! comments. [`Snapshot::new`] files the findings that have no incident yet, and derives every
-//! incident from the records. [`Snapshot::plan`] turns an analyst's [`Action`] into new records.
+//! comments. [`Derivation::new`] files the findings that have no incident yet, and derives every
+//! incident from the records. [`Derivation::plan`] turns an analyst's [`Action`] into new records.
+//! A node uses a [`Tracker`], which gives the same result but derives only what a change touches.
 //!
 //! An incident's status is that of its findings, so triage of either agrees with the other, and a
 //! finding that nobody has seen keeps its incident open.
@@ -12,6 +13,7 @@
 mod action;
 mod annotation;
 mod assessment;
+mod derivation;
 mod filing;
 pub mod grouping;
 mod history;
@@ -23,24 +25,32 @@ mod record;
 mod records;
 mod reopening;
 pub mod risk;
+mod settings;
+pub mod settled;
 mod snapshot;
 pub mod targets;
+mod tracker;
+mod triage;
 mod view;
 
 pub use action::{Action, Effects, Error, MAX_COMMENTS, Update};
 pub use annotation::{Annotation, PinnedEvent};
 pub use assessment::Assessment;
 pub use coordination::findings::TriageStatus;
+pub use derivation::{Derivation, combine};
 pub use history::{Activity, HistoryItem};
 pub use id::{CommentId, IncidentId, ParseIdError};
 pub use reach::Reach;
 pub use record::{
     AttachmentKind, Change, ClosingReason, MAX_COMMENT_BYTES, Record, RecordKey, ResponseNote,
-    ResponseStep,
+    ResponseStep, after,
 };
 pub use records::{BUCKETS, Records};
-pub use snapshot::{Settings, Snapshot, combine, status as finding_status};
-pub use view::{Annotations, IncidentList, IncidentRecord};
+pub use settings::Settings;
+pub use snapshot::Snapshot;
+pub use tracker::{Changes, Tracker};
+pub use triage::status as finding_status;
+pub use view::{Annotations, Details, IncidentList, IncidentRecord};
 
 #[cfg(test)]
 mod tests;

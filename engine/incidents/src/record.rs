@@ -111,6 +111,11 @@ pub enum Change {
         playbook: Text,
         step: ResponseStep,
     },
+    /// A notification channel has opened this ticket for the incident. Requires level 5.
+    Ticket {
+        channel: Text,
+        number: Text,
+    },
 }
 
 /// A change in the state of a playbook run.
@@ -219,7 +224,7 @@ fn hash(value: &impl Serialize) -> RecordKey {
 }
 
 /// Returns `stamp`, or a later one if a clock that is ahead wrote `previous`.
-pub(crate) fn after(stamp: Stamp, previous: Stamp) -> Stamp {
+pub fn after(stamp: Stamp, previous: Stamp) -> Stamp {
     let next = Timestamp::from_micros(previous.wall.micros().saturating_add(1));
     if stamp > previous { stamp } else { Stamp { wall: next, ..stamp } }
 }
@@ -234,6 +239,53 @@ impl Record {
         Self::Entry(Box::new(Entry { incident, stamp, author: author.cloned(), change }))
     }
 
+    /// Returns the automatic entry that notes an incident's ticket.
+    pub fn ticket(incident: IncidentId, stamp: Stamp, channel: Text, number: Text) -> Self {
+        Self::entry(incident, stamp, None, Change::Ticket { channel, number })
+    }
+
+    /// Returns the entry by which a person reopens a settled incident.
+    pub fn reopening(incident: IncidentId, stamp: Stamp, author: &Text, findings: u64) -> Self {
+        let change = Change::Status { status: TriageStatus::Open, reason: None, findings };
+        Self::entry(incident, stamp, Some(author), change)
+    }
+
+    /// Returns an automatic membership.
+    pub const fn membership(finding: FindingId, incident: IncidentId, stamp: Stamp) -> Self {
+        let marker = Marker { is_pinned: false, stamp };
+        Self::Membership { finding, incident: LWWReg { val: incident, marker } }
+    }
+
+    /// Returns the incident that the record was written to.
+    pub fn incident(&self) -> IncidentId {
+        match self {
+            Self::Membership { incident, .. } => incident.val,
+            Self::Entry(entry) => entry.incident,
+            Self::Comment(comment) | Self::Attachment { comment, .. } => comment.incident,
+        }
+    }
+
+    /// Returns the incident that an entry merges with, separates from or moves findings to.
+    pub fn other_incident(&self) -> Option<IncidentId> {
+        let Self::Entry(entry) = self else { return None };
+        match entry.change {
+            Change::Merged { other }
+            | Change::Absorbed { other }
+            | Change::Unmerged { other }
+            | Change::Moved { to: other, .. } => Some(other),
+            _ => None,
+        }
+    }
+
+    /// Returns whether a person's action has written the record.
+    pub fn is_by_person(&self) -> bool {
+        match self {
+            Self::Membership { incident, .. } => incident.marker.is_pinned,
+            Self::Entry(entry) => entry.author.is_some(),
+            Self::Comment(_) | Self::Attachment { .. } => true,
+        }
+    }
+
     /// Returns the key. Nodes that open or merge the same incident write under the same key.
     pub fn key(&self) -> RecordKey {
         match self {
@@ -245,7 +297,7 @@ impl Record {
                     hash(&("merged", entry.incident.min(*other), entry.incident.max(*other)))
                 }
                 (None, Change::Reached(reach)) => hash(&("reached", entry.incident, reach)),
-                (author, change @ Change::Response { .. }) => {
+                (author, change @ (Change::Response { .. } | Change::Ticket { .. })) => {
                     hash(&(entry.incident, author, change))
                 }
                 _ => hash(entry),

@@ -3,8 +3,8 @@
 //! A record is a finding's membership in an incident, an entry of an incident's history, a comment
 //! or an attachment. Versions of a record merge to the same result in any order.
 
-use crate::IncidentId;
 use crate::record::{Marker, Record, RecordKey, ResponseNote, encode};
+use crate::{IncidentId, IncidentList, IncidentRecord};
 use coordination::clock::Stamp;
 use coordination::findings::limits::MAX_RECORDS;
 use crdts::LWWReg;
@@ -26,11 +26,13 @@ pub struct Records {
     all: BTreeMap<RecordKey, Record>,
     /// The XOR of the hashes in each bucket.
     digests: Vec<u64>,
+    /// The further records of the replica that this one is a part of.
+    omitted: usize,
 }
 
 impl Default for Records {
     fn default() -> Self {
-        Self { all: BTreeMap::new(), digests: vec![0; BUCKETS] }
+        Self { all: BTreeMap::new(), digests: vec![0; BUCKETS], omitted: 0 }
     }
 }
 
@@ -52,11 +54,39 @@ impl Records {
     }
 
     pub fn is_full(&self) -> bool {
-        self.all.len() >= CAPACITY
+        self.all.len() + self.omitted >= CAPACITY
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (&RecordKey, &Record)> {
         self.all.iter()
+    }
+
+    pub fn get(&self, key: RecordKey) -> Option<&Record> {
+        self.all.get(&key)
+    }
+
+    /// Returns a copy of some records. It has no valid digests, and is full if this replica is.
+    pub(crate) fn part(&self, keys: impl Iterator<Item = RecordKey>) -> Self {
+        let all: BTreeMap<_, _> =
+            keys.filter_map(|key| Some((key, self.all.get(&key)?.clone()))).collect();
+        Self { omitted: self.all.len() - all.len(), all, ..Self::default() }
+    }
+
+    /// Returns the keys of the records whose finding or incident is not in `list`.
+    pub fn obsolete(&self, list: &IncidentList) -> BTreeSet<RecordKey> {
+        let mut incidents = BTreeSet::<IncidentId>::new();
+        // The list may still show settled incidents, whose records are kept elsewhere.
+        let live = || list.incidents.iter().filter(|incident| !incident.details.is_settled);
+        for incident in live() {
+            incidents.extend(incident.aliases.iter().chain([&incident.id]));
+        }
+        let findings: BTreeSet<FindingId> = live().flat_map(IncidentRecord::findings).collect();
+
+        let obsolete = self.all.iter().filter(|(_, record)| match record {
+            Record::Membership { finding, .. } => !findings.contains(finding),
+            _ => !incidents.contains(&record.incident()),
+        });
+        obsolete.map(|(key, _)| *key).collect()
     }
 
     pub fn digests(&self) -> &[u64] {
@@ -69,7 +99,7 @@ impl Records {
     }
 
     /// Returns the digest that the replica would have without the records of `keys`.
-    pub(crate) fn digest_without(&self, keys: &BTreeSet<RecordKey>) -> u64 {
+    pub fn digest_without(&self, keys: &BTreeSet<RecordKey>) -> u64 {
         let excluded = keys.iter().filter_map(|key| self.all.get(key));
         excluded.fold(self.digest(), |digest, record| digest ^ hash_bytes(&encode(record)))
     }
@@ -116,13 +146,17 @@ impl Records {
 
     pub fn merge(&mut self, records: impl IntoIterator<Item = Record>) {
         for record in self.changes(records) {
-            let key = record.key();
-            self.remove(key);
-            self.toggle(key, &record);
-            self.all.insert(key, record);
+            self.replace(record);
         }
     }
 
+    /// Stores a record in place of any other with its key.
+    pub(crate) fn replace(&mut self, record: Record) {
+        let key = record.key();
+        self.remove(key);
+        self.toggle(key, &record);
+        self.all.insert(key, record);
+    }
     pub fn remove(&mut self, key: RecordKey) {
         if let Some(record) = self.all.remove(&key) {
             self.toggle(key, &record);

@@ -8,7 +8,7 @@
 use crate::filing::Findings;
 use crate::grouping::Extent;
 use crate::record::{Change, Record, after};
-use crate::{IncidentId, IncidentRecord, Reach, Snapshot};
+use crate::{Derivation, IncidentId, IncidentRecord, Reach};
 use coordination::clock::Stamp;
 use coordination::findings::{TriageState, TriageStatus};
 use domain::{Finding, Severity};
@@ -20,7 +20,7 @@ struct Containment<'a> {
     findings: Vec<&'a Finding>,
 }
 
-impl Snapshot {
+impl Derivation {
     /// Returns the entries for the incidents that have a higher severity, a new tactic or a new
     /// victim.
     pub(crate) fn growths(&self, findings: &Findings<'_>, stamp: Stamp) -> Vec<Record> {
@@ -38,7 +38,12 @@ impl Snapshot {
             let stamp = last.map_or(stamp, |last| after(stamp, last.stamp));
             Some(Record::entry(incident.id, stamp, None, Change::Reached(reach)))
         };
-        self.list.open().filter_map(entry).collect()
+        self.list
+            .incidents
+            .iter()
+            .filter(|incident| !incident.is_closed())
+            .filter_map(entry)
+            .collect()
     }
 
     /// Returns the entries for findings that new evidence has reopened.

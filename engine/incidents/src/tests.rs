@@ -61,10 +61,10 @@ impl Node {
         self.snapshot().list.of_finding(id).unwrap().id
     }
 
-    fn snapshot(&mut self) -> Snapshot {
+    fn snapshot(&mut self) -> Derivation {
         let findings: Vec<_> = self.findings.values().cloned().collect();
         let stamp = self.stamp();
-        let snapshot = Snapshot::new(&findings, &self.filings, self.records.clone(), stamp);
+        let snapshot = Derivation::new(&findings, &self.filings, self.records.clone(), stamp);
         self.records.merge(snapshot.changes.iter().cloned());
         snapshot
     }

@@ -1,11 +1,16 @@
 //! Incidents as their readers see them.
 
 use crate::IncidentId;
+use crate::grouping::Precedence;
 use crate::record::ClosingReason;
 use coordination::findings::TriageStatus;
 use domain::{FindingId, Incident, Severity, Text, Timestamp};
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The ages at which an incident falls behind the more recent ones of its severity.
+const AGE_STEPS_DAYS: [f64; 4] = [1.0, 7.0, 30.0, 365.0];
 
 /// An incident with its triage state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -42,6 +47,9 @@ pub struct IncidentRecord {
     /// Sent separately, because release 0.2.0 could not decode a record with another field.
     #[serde(skip)]
     pub annotations: Annotations,
+    /// Sent separately, because release 0.3.0 could not decode further annotations.
+    #[serde(skip)]
+    pub details: Details,
 }
 
 impl IncidentRecord {
@@ -58,9 +66,38 @@ impl IncidentRecord {
             && self.summary.severity < Severity::Critical
     }
 
+    /// Returns whether it is failed guessing and scanning of at most low severity.
+    pub fn is_minor_background(&self) -> bool {
+        self.details.is_background && self.summary.severity <= Severity::Low
+    }
+
+    /// Returns the start of the quiet period after which it closes by itself. Only minor
+    /// background does so, and only while no person has acted on it or on one of its findings.
+    pub fn quiet_since(&self) -> Option<Timestamp> {
+        self.details.untouched_since.filter(|_| self.is_minor_background() && !self.is_closed())
+    }
+
+    /// Returns the incident as it is after closing by itself.
+    #[must_use]
+    pub fn settled(self, at: Timestamp) -> Self {
+        Self {
+            status: TriageStatus::Closed,
+            closed_at: Some(at),
+            noise: Vec::new(),
+            details: Details { is_settled: true, ..self.details },
+            ..self
+        }
+    }
+
     /// Returns the titles of the attack chains among the reasons for the incident's severity.
     pub fn chains(&self) -> BTreeSet<&str> {
         self.annotations.chains.iter().map(Text::as_str).collect()
+    }
+
+    /// Lists its tickets with their channels, as in `SOC-12 (jira)`.
+    pub fn ticket_list(&self) -> String {
+        let tickets = self.details.tickets.iter();
+        Vec::from_iter(tickets.map(|(channel, number)| format!("{number} ({channel})"))).join(", ")
     }
 
     /// Returns the rank within a severity. Without labels, an attack is as likely as not.
@@ -84,6 +121,41 @@ pub struct IncidentList {
 }
 
 impl IncidentList {
+    /// Links each incident to its predecessor, and sorts the list.
+    pub fn arrange(&mut self, now: Timestamp) {
+        self.link_previous();
+
+        // Ages count from the newest activity, so the order changes only when the findings do.
+        let times = self.incidents.iter().map(|incident| incident.summary.last_seen.min(now));
+        let newest = times.max().unwrap_or(now);
+        self.incidents.sort_by_cached_key(|incident| {
+            let summary = &incident.summary;
+            let part = (incident.is_closed(), incident.is_folded());
+            let precedence = incident.details.precedence;
+            let age = newest.since(summary.last_seen);
+            let staleness = AGE_STEPS_DAYS.partition_point(|days| age > days * 86_400.0);
+            let urgency =
+                (Reverse(summary.severity), precedence == Precedence::Background, staleness);
+            (part, urgency, Reverse((precedence, incident.priority().to_bits())), rank(summary))
+        });
+    }
+
+    /// Points each incident to the latest closed one before it that shares a key.
+    fn link_previous(&mut self) {
+        self.incidents.sort_by_cached_key(|incident| {
+            (incident.opened_at, !incident.is_closed(), incident.id)
+        });
+
+        let mut latest_closed = BTreeMap::new();
+        for incident in &mut self.incidents {
+            incident.previous =
+                incident.keys.iter().find_map(|key| latest_closed.get(key).copied());
+            if incident.is_closed() {
+                latest_closed.extend(incident.keys.iter().map(|key| (*key, incident.id)));
+            }
+        }
+    }
+
     /// Returns the incidents that are not closed.
     pub fn open(&self) -> impl Iterator<Item = &IncidentRecord> + Clone {
         self.incidents.iter().take_while(|incident| !incident.is_closed())
@@ -149,4 +221,26 @@ pub struct Annotations {
     pub detected_severity: Option<Severity>,
     /// The titles of the attack chains that escalate the summary's findings.
     pub chains: BTreeSet<Text>,
+}
+
+/// An incident's place among the others, and what other systems know about it.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Details {
+    pub precedence: Precedence,
+    /// Whether all of its findings are failed guessing and scanning from outside.
+    pub is_background: bool,
+    /// The time at which its last finding arrived, unless a person has acted on it.
+    pub untouched_since: Option<Timestamp>,
+    /// The number of its ticket in each notification channel that has opened one.
+    pub tickets: BTreeMap<Text, Text>,
+    /// The IDs of the playbook runs that have started for it.
+    pub runs: Vec<Text>,
+    /// Whether it has closed by itself, and is kept only on disk.
+    pub is_settled: bool,
+}
+
+/// Orders incidents by descending severity, score and count.
+pub(crate) fn rank(incident: &Incident) -> impl Ord + use<> {
+    // Scores are never negative, so their bits have the same order.
+    (Reverse((incident.severity, incident.score.to_bits(), incident.count)), incident.id.clone())
 }

@@ -5,7 +5,6 @@
 //! Names are not resolved here; a caller that resolves one must check its addresses too.
 
 mod address;
-mod arn;
 mod budget;
 mod entry;
 #[cfg(test)]
@@ -13,13 +12,13 @@ mod tests;
 mod url;
 
 pub(crate) use address::{format_net, is_single, overlaps};
-pub(crate) use arn::{PrincipalArn, PrincipalKind};
 pub use budget::EffectBudget;
 pub use entry::ProtectedEntry;
 pub(crate) use entry::is_host_name;
 pub(crate) use url::host;
 
 use domain::Text;
+use identity::{PrincipalArn, local_name, may_be_same_host};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -270,7 +269,7 @@ impl SafetyPolicy {
         if !is_host_name(name) {
             return Err(PolicyViolation::Unclear(resource.to_string()));
         }
-        if entry::is_same_host(name, "localhost") {
+        if may_be_same_host(name, "localhost") {
             return Err(resource.reserved_as("localhost", "the local host"));
         }
         self.check_lists(resource, |entry| entry.is_host(name))
@@ -331,14 +330,10 @@ impl SafetyPolicy {
     }
 }
 
-/// Returns the lowercase account name without its domain or AWS account. A session counts as its
-/// role, because whoever assumes a role chooses the session's name.
+/// Returns the form in which accounts are compared with the protected ones.
 fn bare_account(name: &str) -> String {
-    let name = name.trim();
     // A distinguished name may be written with spaces between its parts.
-    let name = arn::principal_name(name).unwrap_or(name).replace(", ", ",");
-    let local = name.rsplit('\\').next().unwrap_or_default();
-    local.split('@').next().unwrap_or_default().trim().to_lowercase()
+    local_name(name).replace(", ", ",")
 }
 
 /// Returns whether a lowercase SID is a system service, the built-in administrator or `krbtgt`.

@@ -144,6 +144,23 @@ impl Chains {
         self.0.iter().fold(0, |digest, chain| digest ^ chain.digest)
     }
 
+    /// Returns whether a step could select the finding with these fields. A step that tests a host
+    /// or an account always could, because other findings decide what those are called.
+    pub fn may_select<'a>(&self, field: &dyn Fn(&str) -> Option<EventValue<'a>>) -> bool {
+        let has_read_name = std::cell::Cell::new(false);
+        let read = |name: &str| {
+            has_read_name.set(has_read_name.get() || GROUP_FIELDS.contains(&name));
+            field(name)
+        };
+        let mut steps = self.0.iter().flat_map(|chain| &chain.steps);
+        steps.any(|step| step.selection.matches_fields(&read) || has_read_name.get())
+    }
+
+    /// Returns the seconds that the longest chain may take.
+    pub fn longest_timespan(&self) -> f64 {
+        self.0.iter().map(|chain| chain.timespan_secs).fold(0.0, f64::max)
+    }
+
     /// Finds the chains among findings, whose `periods` are ordered by their start.
     pub fn find(&self, periods: &[Step], field: FieldReader<'_, '_>) -> Vec<ChainMatch<'_>> {
         self.0.iter().flat_map(|chain| chain.find(periods, field)).collect()

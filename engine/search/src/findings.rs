@@ -55,6 +55,23 @@ enum Test {
     Assessment(AssessmentTest, BTreeSet<FindingId>),
 }
 
+impl Test {
+    /// Returns whether this is a test of names that one of `values` passes.
+    fn matches_value(&self, values: &Values<'_>) -> bool {
+        match self {
+            Self::Text(field, text) => values.of(*field).any(|value| contains(&value.text, text)),
+            Self::Pattern(field, pattern) => {
+                values.of(*field).any(|value| pattern.is_match(&value.text))
+            }
+            Self::Network(field, network) => values
+                .of(*field)
+                .filter_map(|value| value.address)
+                .any(|address| network.contains(&address)),
+            _ => false,
+        }
+    }
+}
+
 /// A combination of tests, which are given by their indices.
 type Condition = domain::boolean::Expression<usize>;
 
@@ -63,6 +80,8 @@ type Condition = domain::boolean::Expression<usize>;
 pub struct Query {
     tests: Vec<Test>,
     condition: Option<Condition>,
+    /// The text and the time from which it was parsed.
+    source: Option<(String, Timestamp)>,
 }
 
 /// A finding that is being tested. Its values are listed when a test first needs them.
@@ -75,23 +94,18 @@ struct Candidate<'a> {
 impl Candidate<'_> {
     fn passes(&self, test: &Test) -> bool {
         let Self { record, filing, .. } = *self;
-        let values = |field| self.values.get_or_init(|| Values::new(record, filing)).of(field);
-
         match test {
-            Test::Text(field, text) => {
-                values(*field).any(|value| contains(&value.text, text))
-                    || (matches!(field, Field::Any | Field::Entity | Field::Host)
-                        && filing.is_some_and(|filing| is_qualified_name(filing, text)))
+            Test::Text(Field::Any | Field::Entity | Field::Host, text)
+                if filing.is_some_and(|filing| is_filed_host(filing, text)) =>
+            {
+                true
             }
-            Test::Pattern(field, pattern) => {
-                values(*field).any(|value| pattern.is_match(&value.text))
+            Test::Text(..) | Test::Pattern(..) | Test::Network(..) => {
+                test.matches_value(self.values.get_or_init(|| Values::new(record, filing)))
             }
             Test::HasContext(kind) => {
                 filing.is_some_and(|filing| filing.terms.of(*kind).next().is_some())
             }
-            Test::Network(field, network) => values(*field)
-                .filter_map(|value| value.address)
-                .any(|address| network.contains(&address)),
             // An AS number must match whole, so that 645 does not find 64500.
             Test::Context(kind, text) => {
                 filing.iter().flat_map(|filing| filing.terms.of(*kind)).any(|term| {
@@ -127,6 +141,11 @@ impl Candidate<'_> {
 impl Query {
     pub const fn is_empty(&self) -> bool {
         self.condition.is_none()
+    }
+
+    /// Returns the arguments from which another node can parse the query, unless it is empty.
+    pub fn source(&self) -> Option<(String, Timestamp)> {
+        self.source.clone()
     }
 
     /// Looks up the incidents that the query names or that have an assignee. Until then, they match
@@ -201,6 +220,7 @@ impl Query {
     ) -> bool {
         let candidate = |(record, filing)| Candidate { record, filing, values: OnceCell::new() };
         let findings = LazyCell::new(|| findings.map(candidate).collect::<Vec<_>>());
+        let parties = LazyCell::new(|| Values::of_parties(&incident.summary.parties));
         let tags = incident.annotations.tags.iter().map(Text::as_str);
         let labels = tags.chain([incident.summary.title.as_str()]);
 
@@ -215,7 +235,9 @@ impl Query {
             Test::Text(Field::Any, text) if labels.clone().any(|label| contains(label, text)) => {
                 true
             }
-            _ => findings.iter().any(|finding| finding.passes(test)),
+            _ => {
+                test.matches_value(&parties) || findings.iter().any(|finding| finding.passes(test))
+            }
         })
     }
 
@@ -287,8 +309,7 @@ fn contains(text: &str, part: &str) -> bool {
     text.as_bytes().windows(part.len()).any(is_equal)
 }
 
-/// Returns whether `text` is the filed host name followed by a domain, which filings omit.
-fn is_qualified_name(filing: &Filing, text: &str) -> bool {
-    let rest = filing.host_name.as_ref().and_then(|(_, name)| text.strip_prefix(name.as_str()));
-    rest.is_some_and(|rest| rest.starts_with('.'))
+/// Returns whether `text` names the finding's host, whose filed name has no domain.
+fn is_filed_host(filing: &Filing, text: &str) -> bool {
+    filing.host_name.as_ref().is_some_and(|(_, name)| identity::may_be_same_host(name, text))
 }

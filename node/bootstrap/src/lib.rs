@@ -112,6 +112,12 @@ pub enum Error {
         path = .path.display()
     )]
     EventStoreCorrupt { path: PathBuf, detail: String },
+    #[error(
+        "{path} is corrupt ({detail}). Move it aside and restart the node, which fetches the \
+         settled incidents from its peers",
+        path = .path.display()
+    )]
+    SettledStoreCorrupt { path: PathBuf, detail: String },
     #[error(transparent)]
     Store(#[from] store::Error),
     #[error(transparent)]
@@ -153,6 +159,7 @@ pub struct RunningNode {
     pub member: Member,
     /// Stores findings, examples, models and the verdict ledger.
     pub events: Arc<Store>,
+    pub settled: Arc<incident_service::SettledStore>,
     pub data: Arc<DataPath>,
     pub gateway: Arc<Gateway>,
     pub rollout: Arc<Rollout>,
@@ -238,7 +245,10 @@ pub fn start<'a>(
         let storage = mark_restored(storage, mode, stored.as_ref());
         // Opening can be slow. Doing it before Raft starts keeps the node from being elected leader
         // while it cannot work yet.
-        let events = pipeline::open_event_store(config)?;
+        let stores = pipeline::ServiceStores {
+            events: pipeline::open_event_store(config)?,
+            settled: pipeline::open_settled_store(config)?,
+        };
 
         let transport = build_transport(config, credentials);
         let identity = next_identity(config, mode, stored, &listener, &address, &transport).await?;
@@ -279,7 +289,7 @@ pub fn start<'a>(
         let api_address = config.api.address(&config.listen).unwrap_or_default();
         let api = |state| Api::new(state, config.api.clone(), api_address);
         let mut node =
-            subsystems.assemble(config, member, events, Arc::clone(&vault), identity.clone(), api);
+            subsystems.assemble(config, member, stores, Arc::clone(&vault), identity.clone(), api);
         if let Some(traces) = &config.traces {
             let losses = node.monitor.losses().clone();
             observability::export::start(traces, &config.name, &config.region, losses);
@@ -330,7 +340,7 @@ impl Subsystems {
         self,
         config: &NodeConfig,
         member: Member,
-        events: Arc<Store>,
+        stores: pipeline::ServiceStores,
         vault: Arc<NodeVault>,
         identity: NodeIdentity,
         new_api: impl FnOnce(ApiState) -> Api,
@@ -351,7 +361,8 @@ impl Subsystems {
         api.follow_findings(member.replication(), traces.clone(), changed.clone());
 
         RunningNode {
-            events,
+            events: stores.events,
+            settled: stores.settled,
             member,
             data,
             gateway,

@@ -34,7 +34,7 @@ use datapath::protocol::message::Durability;
 use datapath::{DataPathDeps, NodeCapacity};
 use domain::SourceNames;
 use host::{SystemClock, usage};
-use incident_service::{IncidentDeps, IncidentService};
+use incident_service::{IncidentDeps, IncidentService, SETTLED_FILE, SettledStore};
 use ingest::nats::NatsIngest;
 use ingest::netflow::NetflowIngest;
 use ingest::syslog::SyslogIngest;
@@ -76,6 +76,21 @@ pub(super) fn open_event_store(config: &NodeConfig) -> Result<Arc<Store>, Error>
         other => other.into(),
     })?;
     Ok(Arc::new(store))
+}
+
+pub(super) fn open_settled_store(config: &NodeConfig) -> Result<Arc<SettledStore>, Error> {
+    let path = config.data.join(SETTLED_FILE);
+    let store = SettledStore::open(&config.data).map_err(|error| match error {
+        store::Error::Corrupt { detail } => Error::SettledStoreCorrupt { path, detail },
+        other => other.into(),
+    })?;
+    Ok(Arc::new(store))
+}
+
+/// The databases that a node's services open, as opposed to those of its cluster member.
+pub(super) struct ServiceStores {
+    pub events: Arc<Store>,
+    pub settled: Arc<SettledStore>,
 }
 
 /// Returns the inputs for estimating the node's capacity. `shard_count(0)` is the number of CPUs,
@@ -157,7 +172,7 @@ impl SharedServices {
         clock: &Arc<dyn Clock>,
     ) -> Result<Self, Error> {
         let responses = responses(config, running, view, clock);
-        let incidents = incidents(running, view, rules, Arc::clone(&responses), clock)?;
+        let incidents = incidents(config, running, view, rules, Arc::clone(&responses), clock)?;
         let notifier = notifier(config, running, view, &incidents, clock);
         let retraining = retraining(config, running, models, clock);
         Ok(Self { responses, incidents, notifier, retraining })
@@ -292,6 +307,7 @@ fn inspector(
 
 /// Loads the incidents and serves them.
 fn incidents(
+    config: &NodeConfig,
     running: &RunningNode,
     view: &Arc<dyn ClusterView>,
     rules: &Arc<ReloadableRules>,
@@ -306,6 +322,8 @@ fn incidents(
         threads: ThreadMode::default(),
         clock: Arc::clone(clock),
         rules: rules.clone(),
+        settled: Arc::clone(&running.settled),
+        is_edge: config.uplink.is_some(),
     })?;
 
     responses.follow_incidents(&incidents);
@@ -351,8 +369,11 @@ fn edge_services(
     protection: ProtectionServices,
 ) -> Result<[Service; EDGE.len()], Error> {
     let nats = NatsIngest { gateway: Arc::clone(&running.gateway), streams: config.nats.clone() };
-    let syslog =
-        SyslogIngest { gateway: Arc::clone(&running.gateway), listeners: config.syslog.clone() };
+    let syslog = SyslogIngest {
+        gateway: Arc::clone(&running.gateway),
+        listeners: config.syslog.clone(),
+        memory: config.memory_budget(),
+    };
     let netflow =
         NetflowIngest { gateway: Arc::clone(&running.gateway), listeners: config.netflow.clone() };
     let [run_manager, selector, optimizer] = shared.responses.services();
@@ -430,6 +451,7 @@ fn source_monitor(
         clock: Arc::new(SystemClock::start()),
         path: config.data.join(SOURCES_FILE),
         min_silence: Duration::from_secs(config.sources.min_silence_secs),
+        limits: datapath::receiver::accounting::SourceLimits::new(config.memory_budget()),
     });
 
     running.monitor.register_weak(&sources);
@@ -485,6 +507,7 @@ fn notifier(
         findings: Arc::clone(running.member.replication()),
         incidents: Arc::clone(incidents),
         data: config.data.clone(),
+        console_url: config.console_url(),
         traces: Arc::clone(&running.traces),
         losses: running.monitor.losses().clone(),
         clock: Arc::clone(clock),

@@ -2,30 +2,31 @@
 //! serving the other tenants.
 
 use super::Error;
-use super::pipeline::{EVENTS_FILE, open_event_store};
+use super::pipeline::{EVENTS_FILE, ServiceStores, open_event_store, open_settled_store};
 use cluster::consensus::FatalHandler;
 use cluster::replication::{self, ReplicaStorage};
 use host::{files, sealed};
+use incident_service::SETTLED_FILE;
 use node_config::NodeConfig;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use store::Store;
 
 pub(super) fn open(
     config: &NodeConfig,
     fatal: &FatalHandler,
-) -> Result<(ReplicaStorage, Arc<Store>), Error> {
+) -> Result<(ReplicaStorage, ServiceStores), Error> {
     files::create_private_dir(&config.data)?;
     let findings = open_or_replace(|| {
         Ok(ReplicaStorage::open(&config.data, &config.cluster, fatal.clone())?)
     })?;
     let events = open_or_replace(|| open_event_store(config))?;
-    Ok((findings, events))
+    let settled = open_or_replace(|| open_settled_store(config))?;
+    Ok((findings, ServiceStores { events, settled }))
 }
 
 /// Returns the corrupt databases in a tenant's directory that an operator has not removed yet.
 pub(super) fn corrupt_files(data: &Path) -> Vec<PathBuf> {
-    let paths = [EVENTS_FILE, replication::FILE_NAME].map(|name| quarantine_path(&data.join(name)));
+    let names = [EVENTS_FILE, replication::FILE_NAME, SETTLED_FILE];
+    let paths = names.map(|name| quarantine_path(&data.join(name)));
     paths.into_iter().filter(|path| path.exists()).collect()
 }
 
@@ -33,6 +34,7 @@ fn open_or_replace<T>(open: impl Fn() -> Result<T, Error>) -> Result<T, Error> {
     let opened = open();
     let Err(
         Error::EventStoreCorrupt { path, .. }
+        | Error::SettledStoreCorrupt { path, .. }
         | Error::Findings(replication::Error::Corrupt { path, .. }),
     ) = &opened
     else {

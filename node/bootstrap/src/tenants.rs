@@ -158,11 +158,11 @@ impl TenantHost {
         let fatal = fatal.clone();
         let rules = Arc::clone(rules);
         let opened = spawn_blocking(move || {
-            let (findings, events) = tenant_stores::open(&own, &fatal)?;
+            let (findings, stores) = tenant_stores::open(&own, &fatal)?;
             let rules = rules(&own).map_err(|error| Error::Tenant(error.to_string()))?;
-            Ok::<_, Error>((findings, events, rules))
+            Ok::<_, Error>((findings, stores, rules))
         });
-        let (findings, events, rules) =
+        let (findings, stores, rules) =
             opened.await.map_err(|error| Error::Tenant(error.to_string()))??;
         let corrupt_files = tenant_stores::corrupt_files(&config.data);
         lock(&self.corrupt_files).insert(name.clone(), corrupt_files);
@@ -178,7 +178,7 @@ impl TenantHost {
         let stopping = || Error::Tenant("the node is shutting down".into());
         let member = log.start_tenant(name, deps).ok_or_else(stopping)?;
         let api = api.upgrade().ok_or_else(stopping)?;
-        let store = Arc::downgrade(&events);
+        let store = Arc::downgrade(&stores.events);
         vault.add_tenant(
             name,
             TenantFiles { data: config.data.clone(), archive: config.archive_dir(), store },
@@ -186,7 +186,7 @@ impl TenantHost {
 
         let new_api = |state| api.for_tenant(state, &config.api);
         let node =
-            parts.assemble(&config, member, events, Arc::clone(vault), identity.clone(), new_api);
+            parts.assemble(&config, member, stores, Arc::clone(vault), identity.clone(), new_api);
         let Prepared { actors, archive } = pipeline::prepare(&config, &node, Arc::new(rules))?;
         let meter =
             Arc::new(UsageMeter::open(&config.data, Arc::clone(node.data.stats()), archive)?);

@@ -28,6 +28,10 @@ pub struct ApiConfig {
     pub certificate: Option<PathBuf>,
     /// The PEM private key of `certificate`. Required with it.
     pub key: Option<PathBuf>,
+    /// The URL under which people reach the console, for the links in notifications. Defaults to
+    /// `openid.url`, or else to the address of `listen`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub url: Option<String>,
     /// An OIDC identity provider. None by default.
     pub openid: Option<OidcConfig>,
     /// The time zone for log timestamps without one, by API key name, or by `TENANT/NAME`.

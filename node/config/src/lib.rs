@@ -286,6 +286,24 @@ impl NodeConfig {
         of_syslog.chain(of_netflow).any(|trusted| trusted == Some(false))
     }
 
+    /// Returns the base URL of the console, unless it is off.
+    pub fn console_url(&self) -> Option<String> {
+        let api = &self.api;
+        if let Some(url) = api.url.as_ref().or(api.openid.as_ref().and_then(|own| own.url.as_ref()))
+        {
+            return Some(url.trim_end_matches('/').to_owned());
+        }
+
+        let address = api.address(&self.listen).ok()??;
+        let scheme = if api.certificate.is_some() { "https" } else { "http" };
+        if !address.ip().is_unspecified() {
+            return Some(format!("{scheme}://{address}"));
+        }
+        // The console listens on all interfaces, which include the one that peers use.
+        let (host, _) = self.advertise.as_ref().unwrap_or(&self.listen).rsplit_once(':')?;
+        Some(format!("{scheme}://{host}:{}", address.port()))
+    }
+
     pub fn memory_budget(&self) -> MemoryBudget {
         self.memory_mb.and_then(MemoryBudget::from_mib).unwrap_or_default()
     }

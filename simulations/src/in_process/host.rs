@@ -220,14 +220,16 @@ impl Host {
 
     /// Returns a journal event for each of `ids` that this node resolves.
     pub fn resolve_incidents(&self, ids: &BTreeSet<IncidentId>) -> Vec<JournalEvent> {
-        let running = self.running().filter(|_| !ids.is_empty());
-        let snapshot =
-            running.and_then(|(process, node)| process.block_on(node.incidents()?.snapshot()).ok());
-        let Some(snapshot) = snapshot else { return Vec::new() };
+        let Some((process, node)) = self.running().filter(|_| !ids.is_empty()) else {
+            return Vec::new();
+        };
+        let Some(incidents) = node.incidents() else { return Vec::new() };
+        let Ok(snapshot) = process.block_on(incidents.snapshot()) else { return Vec::new() };
 
         let resolve = |id: &IncidentId| {
             let to = snapshot.list.resolve(*id)?.id;
-            Some(analyst::resolution(*id, to, &snapshot.history(to)))
+            let history = process.block_on(incidents.history(to)).ok()??;
+            Some(analyst::resolution(*id, to, &history))
         };
         ids.iter().filter_map(resolve).collect()
     }

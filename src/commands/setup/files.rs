@@ -222,11 +222,13 @@ fn create_first_node(arguments: &Arguments) -> Result<String> {
 fn server_sections(installation: &Installation, arguments: &Arguments) -> String {
     let console = installation.listen_address(arguments.console_port);
     let syslog = installation.listen_address(arguments.syslog_port);
+    let url = format!("https://{}", installation.public_address(arguments.console_port));
     let journal = journal::COPY;
     format!(
         "\n\
          [api]  # the console and the HTTP API\n\
          listen = {console:?}\n\
+         url = {url:?}  # for the links in notifications\n\
          certificate = {CONSOLE_CERTIFICATE:?}\n\
          key = {CONSOLE_KEY:?}\n\
          \n\

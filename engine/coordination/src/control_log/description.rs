@@ -153,6 +153,9 @@ impl Command {
             Self::UpdateSite { .. } => cluster("UpdateSite", Sites, Members).watched(),
             Self::RemoveSite { .. } => cluster("RemoveSite", Sites, Members).watched(),
             Self::BindApiKey { .. } => tenant("BindKey", Sites, People).watched(),
+            Self::ChangePrivacy(change) if change.has_many_profiles() => {
+                tenant("Privacy", Feature::ManyProfileKeys, People).watched()
+            }
             Self::ChangePrivacy(_) => tenant("Privacy", Feature::Privacy, People).watched(),
             Self::PutTenant { .. } => cluster("PutTenant", Tenants, People).watched(),
             Self::RemoveTenant { .. } => cluster("RemoveTenant", Tenants, People).watched(),

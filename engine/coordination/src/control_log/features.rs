@@ -88,6 +88,10 @@ pub enum Feature {
     FieldColumns,
     ResponseSettings,
     TaintCheckpoints,
+    Observations,
+    Tickets,
+    SettledIncidents,
+    ManyProfileKeys,
 }
 
 impl Feature {
@@ -131,7 +135,12 @@ impl Feature {
             | Self::TokenExchange
             | Self::FieldColumns
             | Self::SiteLayouts => 4,
-            Self::ResponseSettings | Self::TaintCheckpoints => 5,
+            Self::ResponseSettings
+            | Self::TaintCheckpoints
+            | Self::Observations
+            | Self::Tickets
+            | Self::SettledIncidents
+            | Self::ManyProfileKeys => 5,
         })
     }
 
@@ -185,6 +194,10 @@ impl fmt::Display for Feature {
             Self::Revocation => "permanent revocation of certificates",
             Self::ResponseSettings => "declared programs and further response settings",
             Self::TaintCheckpoints => "checkpoints of untrusted evidence",
+            Self::Observations => "the full names of an incident's parties",
+            Self::Tickets => "the ticket numbers of incidents",
+            Self::SettledIncidents => "settled incidents",
+            Self::ManyProfileKeys => "erasures of more than 96 profiles",
             Self::ManyUsers => "more than 256 users",
         })
     }
@@ -197,6 +210,13 @@ pub(super) fn flag_feature(name: &str, value: Option<&str>) -> Feature {
         _ if is_key_flag(name) => Feature::Vault,
         _ if value.is_none() => Feature::Base,
         INTERNAL_NETWORKS_FLAG => Feature::InternalNetworks,
+        RETENTION_FLAG
+            if value.is_some_and(|periods| {
+                periods.contains("background_days") || periods.contains("audit_days")
+            }) =>
+        {
+            Feature::SettledIncidents
+        }
         RETENTION_FLAG => Feature::ClusterRetention,
         HIGH_PRIORITY_FLAG => Feature::SourcePriorities,
         FEDERATED_FLAG => Feature::FederatedTraining,

@@ -6,7 +6,7 @@
 use super::limits::{MAX_ERASURES, MAX_HOLDS, MAX_SUBJECT_BYTES};
 use super::reply::{ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_size};
 use crate::roles::Role;
-use erasure::{Erasure, Erasures, Hold, MAX_PROFILE_KEYS, Subject, SubjectId};
+use erasure::{Erasure, Erasures, Hold, LEGACY_PROFILE_KEYS, MAX_PROFILE_KEYS, Subject, SubjectId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,6 +23,12 @@ pub enum PrivacyChange {
         key: [u8; 32],
     },
     Unpseudonymize(Role),
+}
+
+impl PrivacyChange {
+    pub(super) fn has_many_profiles(&self) -> bool {
+        matches!(self, Self::Erase(erasure) if erasure.subject.has_many_profiles())
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -125,7 +131,11 @@ impl Privacy {
                 // The known profiles come first, so the limit never narrows the earlier erasure.
                 let added = erasure.subject.profiles.difference(&known.subject.profiles);
                 let all = known.subject.profiles.iter().chain(added);
-                merged.subject.profiles = all.take(MAX_PROFILE_KEYS).copied().collect();
+                // Commands that older nodes accept must have the same effect as there.
+                let is_large =
+                    erasure.subject.has_many_profiles() || known.subject.has_many_profiles();
+                let limit = if is_large { MAX_PROFILE_KEYS } else { LEGACY_PROFILE_KEYS };
+                merged.subject.profiles = all.take(limit).copied().collect();
                 if merged == *known {
                     return Ok(false);
                 }

@@ -17,6 +17,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub const INTERNAL_NETWORKS_FLAG: &str = "internal-networks";
 /// The flag that chooses the severity of background incidents.
 pub const BACKGROUND_SEVERITY_FLAG: &str = "background-severity";
+/// The flag that sets the quiet period after which background closes by itself.
+pub const BACKGROUND_QUIET_FLAG: &str = "background-quiet";
 /// The flag that holds the retention periods of the cluster's policy.
 pub const RETENTION_FLAG: &str = "policy.retention";
 /// The flag that lists the senders whose records are analyzed first.

@@ -27,6 +27,13 @@ pub(super) fn filter<'a>(
     Some(record)
 }
 
+impl ReplicatedFinding {
+    /// Returns the record without its erased targets, or `None` if the whole finding is erased.
+    pub fn without_erased(&self, erasures: &Erasures) -> Option<Self> {
+        filter(erasures, Cow::Borrowed(self)).map(Cow::into_owned)
+    }
+}
+
 impl FindingReplica {
     /// Sets the filter for all records that are merged from now on.
     pub fn set_erasures(&mut self, erasures: Arc<Erasures>) {

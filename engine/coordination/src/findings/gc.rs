@@ -232,6 +232,7 @@ impl FindingReplica {
 
     fn remove_record(&mut self, id: FindingId) -> Option<StoredRecord> {
         let stored = self.records.remove(&id)?;
+        self.feed.note(id);
         self.digests.toggle(BucketId::from_id(id), stored.hash);
         self.bytes -= stored.bytes as usize;
         stored.release(&mut self.quota);

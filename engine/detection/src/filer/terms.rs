@@ -32,6 +32,7 @@ pub(super) fn add(terms: &mut Terms, finding: &Finding, event: &Event, verdict: 
         collector.add_field(name, value);
     }
     collector.add_context(event);
+    identity::observe(event, |kind, text| collector.add(kind, text));
 
     // A spray tries more names than fit. Accounts that logged on rank first, then those that
     // failed, and names that do not exist last.

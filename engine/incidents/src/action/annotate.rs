@@ -1,6 +1,6 @@
 //! Plans the changes of an incident's tags, pinned events and severity.
 //!
-//! The planner reads a `snapshot` of the incidents, and collects the records to write in `effects`.
+//! The planner reads a `derivation` of the incidents, and collects new records in `effects`.
 //! Tags and pins are *attachments*, which are stored like comments. `note` adds an entry to the
 //! incident's history, and a *stamp* is the logical time that orders all records.
 
@@ -42,7 +42,7 @@ impl<'a> Planner<'a> {
     }
 
     fn attached(&self, kind: AttachmentKind) -> Vec<&'a Comment> {
-        let log = self.snapshot.journal.logs.get(&self.incident.id);
+        let log = self.derivation.journal.logs.get(&self.incident.id);
         log.map(|log| log.attached(kind)).unwrap_or_default()
     }
 
@@ -86,7 +86,7 @@ impl<'a> Planner<'a> {
         for tag in self.attached(AttachmentKind::Tag) {
             if tag.text.val.as_ref().is_some_and(|name| removed.contains(name)) {
                 self.note(tag.incident, Change::Withdrawn(tag.id()));
-                // `attach` still sees the removed tag in the snapshot, so make room for it.
+                // `attach` still sees the removed tag in the derivation, so make room for it.
                 limit += 1;
             }
         }

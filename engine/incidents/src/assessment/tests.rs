@@ -1,5 +1,5 @@
 use crate::targets::{Milestone, ResponseTargets};
-use crate::{Records, Snapshot};
+use crate::{Derivation, Records};
 use coordination::clock::Stamp;
 use coordination::findings::{ReplicatedFinding, SourceCount, TriageState};
 use domain::FindingClass::{self as Class, BruteForce, LateralMovement, Scan};
@@ -49,11 +49,11 @@ fn labelled(mut finding: ReplicatedFinding, label: Classification) -> Replicated
     finding
 }
 
-fn assess_with(all: &[ReplicatedFinding], filings: &Filings) -> Snapshot {
-    Snapshot::new(all, filings, Records::default(), Stamp { wall: hour(200), ..Stamp::default() })
+fn assess_with(all: &[ReplicatedFinding], filings: &Filings) -> Derivation {
+    Derivation::new(all, filings, Records::default(), Stamp { wall: hour(200), ..Stamp::default() })
 }
 
-fn assess(all: &[ReplicatedFinding]) -> Snapshot {
+fn assess(all: &[ReplicatedFinding]) -> Derivation {
     assess_with(all, &Filings::new())
 }
 

@@ -37,10 +37,13 @@ const FLOOD_MARGIN: f64 = 300.0;
 fn sweepers(
     by_entity: &BTreeMap<&Entity, Vec<&Finding>>,
     internal: &BTreeSet<&Entity>,
+    escalations: &Escalations,
 ) -> BTreeSet<Entity> {
     let mut candidates = Vec::new();
     for (&entity, findings) in by_entity {
-        if internal.contains(entity) {
+        // The background has its own incidents, and must not take the places of other sweepers.
+        let is_background = |finding: &&Finding| escalations.background.contains(finding);
+        if internal.contains(entity) || findings.iter().all(is_background) {
             continue;
         }
 
@@ -74,7 +77,7 @@ struct GroupingContext<'a> {
 
 impl<'a> GroupingContext<'a> {
     fn new(
-        findings: &[Finding],
+        findings: &[&Finding],
         by_entity: &BTreeMap<&'a Entity, Vec<&Finding>>,
         filings: &'a Filings,
         escalations: &'a Escalations,
@@ -96,7 +99,7 @@ impl<'a> GroupingContext<'a> {
         }
 
         Self {
-            sweepers: sweepers(by_entity, &internal),
+            sweepers: sweepers(by_entity, &internal, escalations),
             sweeping_networks: network_sweeps::find(findings, &internal),
             floods,
             internal,
@@ -240,15 +243,14 @@ fn incident_key(
     IncidentKey::Attack(family, victim)
 }
 
-/// Returns one group per key, ordered by key. Groups are not yet divided in time, so `episode`, the
-/// number of earlier groups with the same key, is 0.
+/// Returns one group per key, ordered by key. Groups are not yet divided in time.
 pub(super) fn assign<'a>(
-    findings: &'a [Finding],
+    findings: &[&'a Finding],
     filings: &Filings,
     escalations: &Escalations,
 ) -> Vec<FindingGroup<'a>> {
     let mut by_entity: BTreeMap<&Entity, Vec<&Finding>> = BTreeMap::new();
-    for finding in findings {
+    for &finding in findings {
         by_entity.entry(&finding.entity).or_default().push(finding);
     }
     let context = GroupingContext::new(findings, &by_entity, filings, escalations);
@@ -266,5 +268,5 @@ pub(super) fn assign<'a>(
         }
     }
 
-    groups.into_iter().map(|(key, findings)| FindingGroup { key, findings, episode: 0 }).collect()
+    groups.into_iter().map(|(key, findings)| FindingGroup::new(key, findings)).collect()
 }

@@ -154,6 +154,10 @@ impl Background {
         self.overrides.get(&finding.id).copied().unwrap_or_else(|| is_attempt(finding))
     }
 
+    pub(super) fn override_of(&self, finding: FindingId) -> Option<bool> {
+        self.overrides.get(&finding).copied()
+    }
+
     /// Excludes a finding from the background, because an analyst has chosen its severity.
     pub(super) fn remove(&mut self, finding: FindingId) {
         self.overrides.insert(finding, false);

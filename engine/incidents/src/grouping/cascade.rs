@@ -14,7 +14,7 @@ use formatting::time;
 use std::collections::BTreeMap;
 
 /// The longest time between an attack on a victim and the victim's own attack, in seconds.
-const MAX_DELAY_SECS: f64 = 86_400.0;
+pub(crate) const MAX_DELAY_SECS: f64 = 86_400.0;
 
 /// The rounds of escalation. A finding that the first round raises to medium severity can be a
 /// cause in the second, where the cascade ends.
@@ -77,7 +77,7 @@ pub(super) fn escalate<'a>(
                 continue;
             }
 
-            let accounts = Subjects::compromised_accounts(cause);
+            let accounts = subjects.compromised_accounts(cause);
             for victim in subjects.targets(cause).into_iter().chain(accounts) {
                 if let Some(attacks) = causes.get_mut(&victim) {
                     attacks.push(cause);

@@ -11,7 +11,7 @@
 
 use super::background::{Background, BackgroundSeverity};
 use super::intrusions::{Intrusions, Precedence};
-use super::subjects::Subjects;
+use super::subjects::{Names, Subjects};
 use super::{cascade, weak_signals};
 use domain::entity::Entity;
 use domain::terms::TermKind;
@@ -42,6 +42,16 @@ pub(super) struct RaisedFinding<'a> {
     pub reason: String,
 }
 
+/// The effect of other findings on a finding. While it is unchanged, so is the incident.
+#[derive(PartialEq, Eq)]
+pub(crate) struct Judgement<'a> {
+    escalation: Option<&'a Escalation>,
+    chain_end: Option<FindingId>,
+    intruder: Option<&'a Entity>,
+    precedence: Option<Precedence>,
+    is_background: Option<bool>,
+}
+
 /// The false positives, and the findings that resemble them.
 #[derive(Default)]
 pub struct Benign {
@@ -57,8 +67,9 @@ impl Benign {
 }
 
 /// The escalations, attack chains, intrusions and background among some findings.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Escalations {
+    pub(crate) names: Names,
     by_finding: BTreeMap<FindingId, Escalation>,
     /// The last step of the chain that each finding is part of. A last step maps to itself, unless
     /// it is also an earlier step of another chain.
@@ -75,7 +86,8 @@ impl Escalations {
         let mut findings = findings.to_vec();
         findings.retain(|finding| !benign.false_positives.contains(&finding.id));
         findings.sort_unstable_by_key(|finding| (finding.first_seen, finding.id));
-        let subjects = Subjects::new(&findings, filings);
+        let names = Names::learn(&findings, filings);
+        let subjects = Subjects { names: &names, filings };
 
         let mut escalations = Self::default();
         for chains in [Chains::built_in(), custom] {
@@ -91,7 +103,27 @@ impl Escalations {
         let is_involved =
             |id| escalations.involves(id) || escalations.intrusions.intruder(id).is_some();
         escalations.background = Background::new(&findings, filings, is_involved);
-        escalations
+        Self { names, ..escalations }
+    }
+
+    /// Returns all that other findings change about one.
+    pub(crate) fn judgement(&self, id: FindingId) -> Judgement<'_> {
+        Judgement {
+            escalation: self.get(id),
+            chain_end: self.chain_end(id),
+            intruder: self.intrusions.intruder(id),
+            precedence: self.intrusions.precedence(id),
+            is_background: self.background.override_of(id),
+        }
+    }
+
+    /// Returns a finding's severity after escalation.
+    pub fn severity(&self, finding: &Finding) -> Severity {
+        self.get(finding.id).map_or(finding.severity, |escalation| escalation.severity)
+    }
+
+    pub fn is_background(&self, finding: &Finding) -> bool {
+        self.background.contains(finding)
     }
 
     /// Returns whether a finding is background, and therefore counts as at most Low for people.
@@ -126,11 +158,6 @@ impl Escalations {
     pub fn remove(&mut self, finding: FindingId) {
         self.by_finding.remove(&finding);
         self.background.remove(finding);
-    }
-
-    /// Returns the relations between the findings, without their escalated severities.
-    pub fn chains_only(&self) -> Self {
-        Self { by_finding: BTreeMap::new(), ..self.clone() }
     }
 
     /// Returns the finding whose incident a step of a chain belongs to.
@@ -199,6 +226,12 @@ impl Escalations {
     }
 }
 
+/// Returns whether a finding, taken by itself, could be a step of one of `chains`.
+pub(crate) fn may_be_step(chains: &Chains, finding: &Finding, filings: &Filings) -> bool {
+    let subjects = Subjects { names: &Names::default(), filings };
+    chains.may_select(&|name| field(finding, name, &subjects, filings))
+}
+
 /// Returns a field of a finding, as the rules of a chain see it.
 fn field<'a>(
     finding: &'a Finding,
@@ -231,7 +264,7 @@ fn field<'a>(
             let own = matches!(finding.entity, Entity::User(_)).then(subject);
             list(subjects.acting_accounts(finding).chain(own).map(name_of))
         }
-        "compromised_account" => list(Subjects::compromised_accounts(finding).map(name_of)),
+        "compromised_account" => list(subjects.compromised_accounts(finding).map(name_of)),
         _ => None,
     }
 }

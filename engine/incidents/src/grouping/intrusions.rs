@@ -5,11 +5,13 @@
 //! lists its *targets* as text, such as `10.0.0.5:22/tcp`. Other nodes see only a sample, the
 //! *replicated* targets, so decisions read only those.
 
-use super::subjects::{Subjects, normalize};
+use super::subjects::Subjects;
 use domain::entity::Entity;
 use domain::targets::{replicated_targets, target_account};
 use domain::{Filings, Finding, FindingClass, FindingId, Severity, Timestamp};
 use features::default_accounts::is_default_account;
+use identity::{is_qualified_account, local_name};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The time before and after a logon in which the other findings of its source belong to it.
@@ -41,9 +43,12 @@ pub(super) fn logged_on_accounts<'a>(finding: &'a Finding, filings: &'a Filings)
 }
 
 /// The place of an incident among those of the same severity. The greatest comes first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+)]
 pub enum Precedence {
     Background,
+    #[default]
     Ordinary,
     /// An attacker has logged on.
     Intrusion,
@@ -76,7 +81,7 @@ impl<'a> Logon<'a> {
 
         let accounts: Vec<Entity> = logged_on_accounts(finding, filings)
             .into_iter()
-            .map(|name| normalize(&Entity::User(name.into())))
+            .map(|name| subjects.account(finding, name))
             .collect();
         if accounts.is_empty() {
             return None;
@@ -91,7 +96,16 @@ impl<'a> Logon<'a> {
     /// Returns whether activity of `accounts` on `hosts` may be this logon's session.
     fn explains(&self, accounts: &[Entity], hosts: &[Entity]) -> bool {
         let is_on_host = hosts.iter().any(|host| self.hosts.contains(host));
-        match accounts.iter().find(|account| self.accounts.contains(account)) {
+        // On the logon's own host, a name without a domain is that of the account that logged on.
+        let is_short_form = |account: &Entity| {
+            let local = |entity: &Entity| entity.with_text(local_name);
+            let is_bare = |entity: &Entity| !entity.with_text(is_qualified_account);
+            let matches = |own| (is_bare(own) || is_bare(account)) && local(own) == local(account);
+            is_on_host && self.accounts.iter().any(matches)
+        };
+        let is_own = |account: &&Entity| self.accounts.contains(account) || is_short_form(account);
+
+        match accounts.iter().find(is_own) {
             // A default name such as `root` is a different account on each host, so the host must
             // match too.
             Some(account) => is_on_host || !account.with_text(is_default_account),

@@ -1,79 +1,62 @@
-//! Joins groups with different keys that are about one host or one attack chain.
+//! Joins groups with different keys that are about one identity or one attack chain.
 //!
 //! A *group* holds the findings of one future incident, which have its *key* in common. An
 //! *attack chain* is a sequence of findings, its *steps*, that matches a correlation rule.
 
+use super::subjects::Subjects;
 use super::{Escalations, FindingGroup, IncidentKey};
 use domain::entity::Entity;
-use domain::targets::short_name;
-use domain::{Filings, Finding, Host, Text};
+use domain::{Finding, Host};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Merges the groups of a host that logs spell differently, as `WS1` and `ws1.corp.example`. The
-/// earliest one keeps its key. If several domains have a host of that name, none is merged.
-fn join_spellings(groups: &mut [FindingGroup<'_>]) {
-    // For each short name, the indices of its groups and their domains.
-    let mut namesakes = BTreeMap::<Text, Vec<(usize, Option<Text>)>>::new();
-    for (index, group) in groups.iter().enumerate() {
-        let IncidentKey::Internal(Entity::Host(Host::Name(name))) = &group.key else { continue };
-        let name = name.to_ascii_lowercase();
-        let (short, domain) = match name.split_once('.') {
-            Some((short, domain)) => (short.into(), Some(domain.into())),
-            None => (name.clone(), None),
-        };
-        namesakes.entry(short).or_default().push((index, domain));
-    }
-
-    for members in namesakes.values().filter(|members| members.len() > 1) {
-        let domains: BTreeSet<_> =
-            members.iter().filter_map(|(_, domain)| domain.as_ref()).collect();
-        let indices = members.iter().map(|(index, _)| *index);
-        let start = |index: &usize| groups[*index].findings.iter().map(|own| own.first_seen).min();
-        if domains.len() > 1 {
-            continue;
-        }
-        let Some(first) = indices.clone().min_by_key(start) else { continue };
-
-        for index in indices.filter(|index| *index != first) {
-            let findings = std::mem::take(&mut groups[index].findings);
-            groups[first].findings.extend(findings);
-        }
+/// Returns the host or account of a group that is about one.
+const fn own_entity<'g>(group: &'g FindingGroup<'_>) -> Option<&'g Entity> {
+    match &group.key {
+        IncidentKey::Internal(entity @ (Entity::Host(_) | Entity::User(_))) => Some(entity),
+        _ => None,
     }
 }
 
-/// Moves the findings of an address to the group of the host that had the address at the time.
-pub(super) fn join_hosts<'a>(
-    mut groups: Vec<FindingGroup<'a>>,
-    filings: &Filings,
-) -> Vec<FindingGroup<'a>> {
-    fn host<'g>(group: &'g FindingGroup<'_>) -> Option<&'g Host> {
-        if let IncidentKey::Internal(Entity::Host(host)) = &group.key { Some(host) } else { None }
-    }
-
-    join_spellings(&mut groups);
-    groups.retain(|group| !group.findings.is_empty());
-
-    let named = groups.iter().enumerate();
-    let indices: BTreeMap<Text, usize> =
-        named.filter_map(|(index, group)| Some((short_name(host(group)?)?, index))).collect();
-    let filed_name = |finding: &Finding| filings.get(&finding.id)?.host_name.as_ref();
-
-    for index in 0..groups.len() {
-        let Some(address @ Host::Ip(_)) = host(&groups[index]) else { continue };
-        let address = Entity::Host(address.clone());
-        let findings = std::mem::take(&mut groups[index].findings);
-        // A filed name is a pair of time and name, so the greatest is the latest.
-        let own = findings.iter().filter(|finding| finding.entity == address);
-        let latest = own.filter_map(|finding| filed_name(finding)).max();
-
-        for finding in findings {
-            // A finding about the address goes to the name filed with it. Others, such as that of
-            // the host's C2 server, follow the host that had the address last.
-            let name = filed_name(finding).filter(|_| finding.entity == address).or(latest);
-            let destination = name.and_then(|(_, name)| indices.get(name)).unwrap_or(&index);
-            groups[*destination].findings.push(finding);
+/// Returns the group that receives the findings of each identity: the earliest one that has a name
+/// of it as its key. An address is no such name, because it may pass to another host.
+fn homes(groups: &[FindingGroup<'_>], subjects: Subjects<'_>) -> BTreeMap<Entity, usize> {
+    let mut earliest = BTreeMap::new();
+    for (index, group) in groups.iter().enumerate() {
+        let named = own_entity(group).filter(|own| !matches!(own, Entity::Host(Host::Ip(_))));
+        for finding in group.findings.iter().filter(|finding| Some(&finding.entity) == named) {
+            let start = (finding.first_seen, index);
+            let known = earliest.entry(subjects.of_finding(finding)).or_insert(start);
+            *known = start.min(*known);
         }
     }
+    earliest.into_iter().map(|(identity, (_, index))| (identity, index)).collect()
+}
+
+/// Moves the findings about one host or account to one group, however the logs name it.
+pub(super) fn join_identities<'a>(
+    mut groups: Vec<FindingGroup<'a>>,
+    subjects: Subjects<'_>,
+) -> Vec<FindingGroup<'a>> {
+    let homes = homes(&groups, subjects);
+    let home = |finding: &Finding| homes.get(&subjects.of_finding(finding)).copied();
+
+    let mut moves = Vec::new();
+    for (index, group) in groups.iter_mut().enumerate() {
+        let Some(entity) = own_entity(group).cloned() else { continue };
+        let own = group.findings.iter().filter(|finding| finding.entity == entity);
+        let latest = own.max_by_key(|finding| (finding.last_seen, finding.id));
+        let latest_home = latest.and_then(|finding| home(finding));
+
+        for finding in std::mem::take(&mut group.findings) {
+            // Other findings, such as that of the host's C2 server, follow the latest identity.
+            let destination = if finding.entity == entity { home(finding) } else { latest_home };
+            moves.push((destination.unwrap_or(index), finding));
+        }
+    }
+    for (index, finding) in moves {
+        groups[index].findings.push(finding);
+    }
+
     groups.retain(|group| !group.findings.is_empty());
     groups
 }

@@ -10,7 +10,7 @@ use ipnet::IpNet;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the /64 of a scanner with an IPv6 address.
-pub(super) fn scanner_network(finding: &Finding) -> Option<IpNet> {
+pub(crate) fn scanner_network(finding: &Finding) -> Option<IpNet> {
     let Entity::Host(Host::Ip(address)) = finding.entity else { return None };
     (address.is_ipv6() && finding.class == FindingClass::Scan).then(|| floods::network(address))
 }
@@ -18,7 +18,7 @@ pub(super) fn scanner_network(finding: &Finding) -> Option<IpNet> {
 /// Returns the /64 networks in which several addresses together scan at least `MIN_SWEEP_HOSTS`.
 /// Scanners in `internal` are ignored. Only the targets that are replicated with a finding count,
 /// which are those that every node knows.
-pub(super) fn find(findings: &[Finding], internal: &BTreeSet<&Entity>) -> BTreeSet<IpNet> {
+pub(super) fn find(findings: &[&Finding], internal: &BTreeSet<&Entity>) -> BTreeSet<IpNet> {
     let mut networks: BTreeMap<IpNet, (BTreeSet<&Entity>, BTreeSet<Host>)> = BTreeMap::new();
     for finding in findings {
         if let Some(network) = scanner_network(finding)

@@ -7,15 +7,110 @@
 //! The texts are in `recommendations.txt`. Each *block* of steps there is keyed by techniques,
 //! finding classes or special cases such as `flood`.
 
+use super::{FindingGroup, IncidentKey};
 use domain::entity::Entity;
 use domain::targets::{replicated_targets, target_account, target_call};
-use domain::{Finding, FindingClass};
-use std::collections::BTreeMap;
+use domain::terms::TermKind;
+use domain::{Filings, Finding, FindingClass, Severity};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-/// Returns the steps for an incident's main finding, one sentence each. `is_internal` is `true` if
-/// the incident is about an internal host or account.
-pub(super) fn steps(main: &Finding, is_internal: bool) -> Vec<&'static str> {
+/// The most steps for an incident. More would not be read.
+const MAX_STEPS: usize = 9;
+
+/// Returns the steps for all of a group's findings, one sentence each.
+///
+/// Scores and counts differ between `detect` and a cluster, so the advice does not depend on them.
+pub(super) fn advice(
+    group: &FindingGroup<'_>,
+    has_hostile_logon: bool,
+    filings: &Filings,
+) -> Vec<&'static str> {
+    let leaders = leading_findings(&group.findings);
+    let Some(&main) = leaders.first() else { return Vec::new() };
+    let is_guessing = |finding: &&Finding| finding.class == FindingClass::BruteForce;
+    let is_background = matches!(group.key, IncidentKey::Background { .. });
+    if is_background && leaders.iter().any(is_guessing) {
+        return block("background_guessing").unwrap_or_default();
+    }
+
+    let is_internal = |finding: &Finding| match &group.key {
+        IncidentKey::Intrusion(source) => finding.entity != *source,
+        key => matches!(key, IncidentKey::Internal(_)),
+    };
+    let significant: Vec<&Finding> =
+        leaders.iter().copied().filter(|finding| is_significant(finding)).collect();
+    let is_proven = has_hostile_logon && !significant.is_empty();
+    let is_corroborated =
+        significant.len() > 1 && main.severity >= Severity::High && is_internal(main);
+
+    let mut all = Vec::new();
+    if is_proven || is_corroborated {
+        // The doubts in the steps for single findings no longer apply.
+        let is_on_host = group.findings.iter().any(|finding| involves_host(finding));
+        let key = match (has_hostile_logon, is_on_host) {
+            (true, true) => "break_in",
+            (true, false) => "service_break_in",
+            (false, true) => "confirmed_on_host",
+            (false, false) => "confirmed_account",
+        };
+        let remedy = |finding: &&Finding| block(&format!("confirmed_{}", finding.class.name()));
+        all.extend(block(key));
+        all.extend(significant.iter().filter_map(remedy));
+    } else {
+        let others = significant.iter().filter(|finding| finding.id != main.id);
+        for finding in [&main].into_iter().chain(others) {
+            all.push(steps(finding, technique(finding, filings), is_internal(finding)));
+        }
+    }
+
+    // Later steps refer to earlier ones, so a block is taken as a whole or not at all.
+    let mut advice = Vec::new();
+    for steps in all {
+        if advice.len() + steps.len() <= MAX_STEPS
+            && !steps.iter().any(|step| advice.contains(step))
+        {
+            advice.extend(steps);
+        }
+    }
+    advice
+}
+
+fn is_significant(finding: &Finding) -> bool {
+    finding.severity >= Severity::Medium
+        && finding.class != FindingClass::Anomaly
+        && !finding.is_hypothesis()
+}
+
+/// Returns the first of the most severe findings of each class, the most severe first.
+fn leading_findings<'a>(findings: &[&'a Finding]) -> Vec<&'a Finding> {
+    let mut ranked = findings.to_vec();
+    ranked.sort_by_cached_key(|finding| {
+        let is_anomaly = finding.class == FindingClass::Anomaly;
+        let doubt = (is_anomaly, Reverse(finding.severity), finding.is_hypothesis());
+        (doubt, finding.first_seen, finding.id)
+    });
+
+    let mut classes = BTreeSet::new();
+    ranked.retain(|finding| classes.insert(finding.class));
+    ranked
+}
+
+/// Returns the technique of a finding's most severe event. Its filing ranks them alike on all
+/// nodes, whereas its own depends on the order of merges.
+fn technique<'a>(finding: &'a Finding, filings: &'a Filings) -> Option<&'a str> {
+    let filed = filings.get(&finding.id).into_iter();
+    let mut filed = filed.flat_map(|filing| filing.terms.of(TermKind::Technique));
+    filed
+        .find(|id| FindingClass::from_technique(id) == Some(finding.class))
+        .filter(|_| !finding.is_denial_of_service())
+        .or(finding.technique.as_deref())
+}
+
+/// Returns the steps for one finding. `is_internal` is `true` if it is about an internal host or
+/// account.
+fn steps(main: &Finding, technique: Option<&str>, is_internal: bool) -> Vec<&'static str> {
     if let Some(steps) = steps_without_host(main, is_internal) {
         return steps;
     }
@@ -29,21 +124,9 @@ pub(super) fn steps(main: &Finding, is_internal: bool) -> Vec<&'static str> {
     };
 
     // The most specific key with steps wins. The parent of `T1110.003` is `T1110`.
-    let technique = main.technique.as_deref();
     let parent = technique.and_then(|id| id.split('.').next());
     let keys = [special, technique, parent, Some(main.class.name())];
     keys.into_iter().flatten().find_map(block).unwrap_or_default()
-}
-
-/// Returns the steps for password guessing from outside that has only failed.
-pub(super) fn background_guessing_steps() -> Vec<&'static str> {
-    block("background_guessing").unwrap_or_default()
-}
-
-/// Returns the steps for password guessing that was followed by a logon.
-pub(super) fn break_in_steps(guessing: &Finding) -> Vec<&'static str> {
-    let key = if involves_host(guessing) { "break_in" } else { "service_break_in" };
-    block(key).unwrap_or_default()
 }
 
 fn has_calls(finding: &Finding) -> bool {
@@ -105,6 +188,8 @@ mod tests {
             "background_guessing",
             "break_in",
             "service_break_in",
+            "confirmed_on_host",
+            "confirmed_account",
             "flood",
             "external_scan",
             "external_anomaly",

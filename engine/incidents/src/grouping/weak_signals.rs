@@ -53,7 +53,9 @@ pub(super) fn escalate<'a>(
     filings: &Filings,
     is_benign: &dyn Fn(FindingId) -> bool,
 ) -> Vec<RaisedFinding<'a>> {
-    let Some(start) = findings.first().map(|finding| finding.first_seen) else { return Vec::new() };
+    // The background is no evidence of routine, and leaves memory after a while.
+    let first = findings.iter().find(|finding| !super::is_attempt(finding));
+    let Some(start) = first.map(|finding| finding.first_seen) else { return Vec::new() };
     let mut by_subject = unusual_findings(findings, subjects, is_benign);
 
     // A signal counts only if its subject has an unusual finding, and if it did not itself become a

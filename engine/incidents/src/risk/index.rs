@@ -2,14 +2,17 @@
 //!
 //! A signal is a model score that came close to the threshold, but produced no finding.
 
-use crate::grouping::Escalations;
-use crate::grouping::subjects::{Subjects, normalize};
+use crate::grouping::parties::claims;
+use crate::grouping::subjects::Subjects;
+use crate::grouping::{Escalations, is_attempt};
 use crate::risk::score::{self, Evidence, HALF_LIFE_SECS, MAX_SCORE};
 use domain::entity::Entity;
 use domain::filing::{RISK_HORIZON_SECS, WeakSignal};
+use domain::party::{PartyKind, Role};
 use domain::{Filings, Finding, FindingId, Host, Severity, Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 const MAX_PARTS: usize = 20;
 
@@ -138,8 +141,9 @@ struct Profile {
 #[derive(Debug, Default)]
 pub struct RiskIndex {
     profiles: BTreeMap<Entity, Profile>,
-    /// The host that had each address last.
-    addresses: BTreeMap<Entity, Entity>,
+    escalations: Arc<Escalations>,
+    /// The time before which findings and signals no longer count.
+    horizon: Timestamp,
 }
 
 fn round(points: f64) -> f64 {
@@ -154,25 +158,40 @@ fn total(parts: &[Evidence<&RiskPart>]) -> f64 {
 
 impl RiskIndex {
     /// Indexes the findings and signals of the two weeks before the newest finding, or before `now`
-    /// if that is earlier.
+    /// if that is earlier. Failed attempts from outside do not count as the newest.
     pub fn new(
         all: &[TriagedFinding<'_>],
         filings: &Filings,
-        escalations: &Escalations,
+        escalations: &Arc<Escalations>,
         now: Timestamp,
     ) -> Self {
-        let newest = all.iter().map(|triaged| triaged.finding.last_seen).max().unwrap_or_default();
+        let findings = all.iter().map(|triaged| triaged.finding);
+        let mut newest = Timestamp::default();
+        for finding in findings {
+            if finding.last_seen > newest && !is_attempt(finding) {
+                newest = finding.last_seen;
+            }
+        }
+
         let horizon = newest.min(now).plus_secs(-RISK_HORIZON_SECS);
+        let empty =
+            Self { profiles: BTreeMap::new(), escalations: Arc::clone(escalations), horizon };
+        empty.for_findings(all, filings)
+    }
+
+    /// Returns an index of other findings, with the escalations and the horizon of this one.
+    pub(crate) fn for_findings(&self, all: &[TriagedFinding<'_>], filings: &Filings) -> Self {
+        let Self { escalations, horizon, .. } = self;
         let mut recent: Vec<_> =
-            all.iter().filter(|triaged| triaged.finding.last_seen >= horizon).collect();
+            all.iter().filter(|triaged| triaged.finding.last_seen >= *horizon).collect();
         recent.sort_unstable_by_key(|triaged| triaged.finding.id);
 
-        let findings: Vec<&Finding> = all.iter().map(|triaged| triaged.finding).collect();
-        let subjects = Subjects::new(&findings, filings);
-        let addresses =
-            subjects.addresses().map(|(address, host)| (Entity::Host(address.clone()), host));
-        let mut index = Self { addresses: addresses.collect(), ..Self::default() };
-
+        let subjects = Subjects { names: &escalations.names, filings };
+        let mut index = Self {
+            profiles: BTreeMap::new(),
+            escalations: Arc::clone(escalations),
+            horizon: *horizon,
+        };
         for triaged in &recent {
             index.add_finding(triaged, &subjects, filings, escalations);
         }
@@ -181,7 +200,7 @@ impl RiskIndex {
             |id| recent.binary_search_by_key(&id, |triaged| triaged.finding.id).is_ok();
         for (&id, filing) in filings {
             if let Some(signal) = &filing.signal
-                && signal.time >= horizon
+                && signal.time >= *horizon
                 && !has_finding(id)
             {
                 index.add_signal(id, signal, &subjects);
@@ -207,7 +226,8 @@ impl RiskIndex {
         self.add(subjects.of_signal(id, signal), is_internal, contribution);
     }
 
-    /// Adds a finding to its own entity, and to the accounts that it compromised or that acted.
+    /// Adds a finding to its own entity, to its victims, and to the accounts that it compromised
+    /// or that acted.
     fn add_finding(
         &mut self,
         &TriagedFinding { finding, filed_at, closed_at, is_benign }: &TriagedFinding<'_>,
@@ -216,7 +236,7 @@ impl RiskIndex {
         escalations: &Escalations,
     ) {
         let id = finding.id;
-        let severity = score::severity(finding, escalations);
+        let severity = escalations.severity(finding);
         let criticality = score::criticality(filings.get(&id));
         let rule = finding.rules.counts.keys().next();
 
@@ -238,20 +258,26 @@ impl RiskIndex {
 
         let is_internal = subjects.is_internal(id, &finding.entity);
         self.add(subjects.of_finding(finding), is_internal, contribution(1.0));
-        for account in Subjects::compromised_accounts(finding) {
-            self.add_account(account, contribution(1.0));
+        for account in subjects.compromised_accounts(finding) {
+            self.add_own(account, contribution(1.0));
+        }
+        for claim in claims(finding, severity, *subjects) {
+            if (claim.role, claim.kind) == (Role::Victim, PartyKind::Host) {
+                self.add_own(Entity::Host(Host::parse(&claim.identity)), contribution(1.0));
+            }
         }
         // Only trust the accounts of internal activity: an outsider can claim any name.
         if is_internal {
             for account in subjects.acting_accounts(finding) {
-                self.add_account(account, contribution(ACTOR_SHARE));
+                self.add_own(account, contribution(ACTOR_SHARE));
             }
         }
     }
 
-    fn add_account(&mut self, account: Entity, contribution: Contribution) {
+    /// Adds a contribution to one of the organization's hosts or accounts.
+    fn add_own(&mut self, subject: Entity, contribution: Contribution) {
         let is_internal = true;
-        self.add(account, is_internal, contribution);
+        self.add(subject, is_internal, contribution);
     }
 
     fn add(&mut self, subject: Entity, is_internal: bool, contribution: Contribution) {
@@ -296,13 +322,13 @@ impl RiskIndex {
     /// Returns the risk of the host or account `name`. If `is_account` does not say which it is,
     /// the higher risk is returned. An unknown name has none.
     pub fn lookup(&self, name: &str, is_account: Option<bool>, at: Timestamp) -> EntityRisk {
-        let host = normalize(&Entity::Host(Host::parse(name)));
-        let host = self.addresses.get(&host).unwrap_or(&host);
-        let account = normalize(&Entity::User(name.into()));
+        let directory = &self.escalations.names.directory;
+        let host = &Entity::Host(directory.find_host(&Host::parse(name)));
+        let account = Entity::User(directory.account(name, None));
 
         let rank = |entity: &Entity| (self.score(entity, at), self.profiles.contains_key(entity));
-        let is_account =
-            is_account.unwrap_or_else(|| name.contains(['@', '\\']) || rank(&account) > rank(host));
+        let is_account = is_account
+            .unwrap_or_else(|| identity::is_qualified_account(name) || rank(&account) > rank(host));
         self.risk(if is_account { &account } else { host }, at)
     }
 
@@ -319,8 +345,16 @@ impl RiskIndex {
     }
 
     /// Returns the addresses that now go by a host's name, with that host.
-    pub fn renamed(&self) -> impl Iterator<Item = (&Entity, &Entity)> {
-        self.addresses.iter().filter(|(address, _)| !self.profiles.contains_key(address))
+    pub fn renamed(&self) -> impl Iterator<Item = (Entity, Entity)> {
+        let directory = &self.escalations.names.directory;
+        let addresses: BTreeSet<Host> =
+            directory.addresses().map(|(address, _)| Host::Ip(address)).collect();
+        addresses
+            .into_iter()
+            .map(|address| {
+                (Entity::Host(address.clone()), Entity::Host(directory.find_host(&address)))
+            })
+            .filter(|(address, _)| !self.profiles.contains_key(address))
     }
 
     /// Returns the organization's riskiest hosts and accounts, riskiest first.

@@ -324,6 +324,11 @@ impl Estimates {
         self.by_finding.iter().filter(|(_, relevance)| relevance.is_noise).map(|(id, _)| *id)
     }
 
+    /// Returns whether findings of this kind have labels, and therefore estimates.
+    pub fn covers_kind(&self, finding: &Finding) -> bool {
+        self.model.is_some() && self.tallies.0.contains_key(&kind_key(finding))
+    }
+
     /// Returns whether findings of this kind can be noise at all.
     pub fn has_noisy_kind(&self, finding: &Finding) -> bool {
         finding.severity < Severity::Critical

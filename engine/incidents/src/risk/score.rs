@@ -11,11 +11,6 @@ pub const MAX_SCORE: f64 = 100.0;
 
 pub const HALF_LIFE_SECS: f64 = 86_400.0;
 
-/// Returns a finding's severity after escalation.
-pub fn severity(finding: &Finding, escalations: &Escalations) -> Severity {
-    escalations.get(finding.id).map_or(finding.severity, |escalation| escalation.severity)
-}
-
 /// Returns the points of a new finding for its own entity.
 pub fn points(finding: &Finding, severity: Severity) -> f64 {
     // Guessing at an account counts as Low. Gateways deny access by risk, so anyone could otherwise
@@ -81,7 +76,7 @@ pub fn peak_score<'a>(
     escalations: &Escalations,
 ) -> f64 {
     let evidence = findings.map(|finding| {
-        let base_points = points(finding, severity(finding, escalations));
+        let base_points = points(finding, escalations.severity(finding));
         let factor = criticality(filings.get(&finding.id));
         Evidence { kind: kind(finding), points: base_points * factor, item: () }
     });

@@ -14,7 +14,7 @@ use super::openc2::{OpenC2Command, OpenC2Target};
 use super::replay::{Interrupt, Replay};
 use super::task::{ActuatorDriver, PlanResult};
 use super::{AwsCredentials, IoReply};
-use crate::safety::{PrincipalArn, PrincipalKind};
+use ::identity::{PrincipalArn, PrincipalKind};
 use access_key::AccessKeys;
 use deny_policy::{DenyPolicy, Scope};
 use serde::{Deserialize, Serialize};

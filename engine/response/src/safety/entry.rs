@@ -89,7 +89,7 @@ impl ProtectedEntry {
     }
 
     pub(super) fn is_host(&self, name: &str) -> bool {
-        matches!(self, Self::Host(own) if is_same_host(own, name))
+        matches!(self, Self::Host(own) if identity::may_be_same_host(own, name))
     }
 }
 
@@ -104,15 +104,4 @@ pub(crate) fn is_host_name(text: &str) -> bool {
         !label.is_empty() && label.chars().all(|c| c.is_alphanumeric() || matches!(c, '-' | '_'))
     };
     !is_number && labels.into_iter().all(is_label)
-}
-
-/// Returns whether two names are equal or one is the short form of the other.
-pub(super) fn is_same_host(a: &str, b: &str) -> bool {
-    let lower = |name: &str| name.trim_end_matches('.').to_lowercase();
-    let a = lower(a);
-    let b = lower(b);
-    let is_short = |short: &str, long: &str| {
-        !short.contains('.') && long.split('.').next().is_some_and(|first| first == short)
-    };
-    a == b || is_short(&a, &b) || is_short(&b, &a)
 }

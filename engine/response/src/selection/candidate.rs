@@ -10,8 +10,8 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AuthorEstimates {
-    /// Success rate from 0 to 1. A playbook without one is never selected, because a default would
-    /// be worse than the author's estimate.
+    /// Success rate from 0 to 1. A playbook without one is never selected automatically, because a
+    /// default would be worse than the author's estimate.
     pub success: f64,
     /// Median run time in minutes.
     #[serde(default = "default_minutes")]
@@ -46,6 +46,8 @@ pub struct Candidate {
     pub claims: AuthorEstimates,
     /// The reason that it is ineligible for every case, such as a missing actuator.
     pub obstacle: Option<String>,
+    /// Whether it is in force, so that a person may choose it even without estimates.
+    pub is_in_force: bool,
 }
 
 impl Candidate {
@@ -85,6 +87,9 @@ impl Candidate {
             impact: playbook.impact,
             claims: claims.unwrap_or(unknown),
             obstacle,
+            is_in_force: !playbook.revoked
+                && playbook.valid_from.is_none_or(|from| from <= now)
+                && playbook.valid_until.is_none_or(|until| now < until),
         }
     }
 
@@ -92,7 +97,12 @@ impl Candidate {
         self.claims.classes.is_empty() || self.claims.classes.contains(&class)
     }
 
-    /// Returns why the playbook may not be chosen for this attack and asset, or `None` if it may.
+    /// Returns whether a person may choose the playbook for an asset. Estimates only rank it.
+    pub fn is_offered(&self, case: &ResponseCase) -> bool {
+        self.is_in_force && self.impact <= case.criticality.max_impact()
+    }
+
+    /// Returns why the playbook may not be chosen automatically for this attack and asset.
     pub(super) fn ineligibility(&self, case: &ResponseCase) -> Option<String> {
         let limit = case.criticality.max_impact();
         if let Some(reason) = &self.obstacle {

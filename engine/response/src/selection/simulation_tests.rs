@@ -52,6 +52,7 @@ impl Truth {
                 hours: rng.unit(),
                 classes,
             },
+            is_in_force: true,
             obstacle: None,
         };
         Self {

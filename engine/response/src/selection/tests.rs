@@ -11,7 +11,7 @@ fn case() -> ResponseCase {
 
 fn candidate(playbook: &str, success: f64, impact: u8) -> Candidate {
     let claims = AuthorEstimates { success, minutes: 10.0, hours: 0.0, classes: BTreeSet::new() };
-    Candidate { playbook: playbook.into(), impact, claims, obstacle: None }
+    Candidate { playbook: playbook.into(), impact, claims, is_in_force: true, obstacle: None }
 }
 
 fn outcome(run: u64, success: bool) -> OutcomeRecord {

@@ -5,7 +5,7 @@
 //! needs no protection. It can at most name something.
 
 use super::validate;
-use crate::safety::PrincipalArn;
+use identity::PrincipalArn;
 
 /// The variable types whose values are plain, whatever the type of the variable that holds them.
 const PLAIN_TYPES: [&str; 2] = ["ipv4-addr", "ipv6-addr"];

@@ -147,7 +147,11 @@ impl Query {
         }
 
         admit_unassessed(&condition, false, &mut parser.tests);
-        Ok(Self { tests: parser.tests, condition: Some(condition) })
+        Ok(Self {
+            tests: parser.tests,
+            condition: Some(condition),
+            source: Some((text.into(), now)),
+        })
     }
 
     /// Parses a search that is applied to each finding as it changes, without its incident.

@@ -2,9 +2,10 @@
 
 use coordination::findings::ReplicatedFinding;
 use domain::entity::Entity;
+use domain::party::{PartyKind, Role};
 use domain::targets::{target_account, target_call, target_host};
 use domain::terms::TermKind;
-use domain::{Filing, Host, technique};
+use domain::{Filing, Host, Party, technique};
 use std::borrow::Cow;
 use std::net::IpAddr;
 
@@ -72,6 +73,24 @@ impl<'a> Values<'a> {
         values
     }
 
+    /// Returns the names of an incident's parties.
+    pub fn of_parties(parties: &'a [Party]) -> Self {
+        let mut values = Self(Vec::new());
+        for party in parties {
+            let fields: &[Field] = match (party.kind, party.role) {
+                (PartyKind::Host, Role::Target) => &[Field::Target],
+                (PartyKind::Host, _) => &[Field::Host],
+                (PartyKind::Account, _) => &[Field::User],
+                (PartyKind::Domain, _) => &[Field::Domain],
+                (PartyKind::Address | PartyKind::Key, _) => &[],
+            };
+            for name in party.names() {
+                values.add(fields, name.as_str(), name.parse().ok());
+            }
+        }
+        values
+    }
+
     pub fn of(&self, field: Field) -> impl Iterator<Item = &Value<'a>> {
         self.0.iter().filter(move |value| value.is_in(field))
     }
@@ -122,9 +141,13 @@ impl<'a> Values<'a> {
 
         for (kind, text) in filing.terms.iter() {
             match kind {
-                TermKind::User => self.add(&[Field::User], text, None),
+                TermKind::User | TermKind::Principal => self.add(&[Field::User], text, None),
+                TermKind::Destination => self.add(&[Field::Target], text, text.parse().ok()),
+                TermKind::Key => self.add(&[], text, None),
+                // Names that only stand for each other are found through the incident's parties.
+                TermKind::Synonym => {}
                 TermKind::Alias => self.add(OWN_HOST, text, text.parse().ok()),
-                TermKind::Peer => self.add(&[], text, text.parse().ok()),
+                TermKind::Peer | TermKind::Origin => self.add(&[], text, text.parse().ok()),
                 TermKind::Domain => self.add(&[Field::Domain], text, text.parse().ok()),
                 TermKind::Process => self.add(&[Field::Process, Field::File], text, None),
                 TermKind::File => self.add(&[Field::File], text, None),

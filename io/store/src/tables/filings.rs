@@ -5,7 +5,10 @@ use domain::{Filing, Filings, FindingId};
 use redb::{ReadableTable, TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("filings");
-pub const VERSION: u8 = 2;
+pub const VERSION: u8 = 3;
+/// The version without observations. A filing that has none keeps it, so that release 0.3.0 can
+/// read all that was written before a cluster's upgrade is complete.
+const PLAIN_VERSION: u8 = 2;
 /// The version without search terms, which is only read.
 const LEGACY_VERSION: u8 = 1;
 
@@ -16,7 +19,8 @@ pub(crate) fn decode(id: u128, stored: &[u8]) -> Result<Filing> {
             record::open("filings", LEGACY_VERSION, &key, stored)?;
         return Ok(Filing { host_name, victim, is_internal, ..Filing::default() });
     }
-    record::open("filings", VERSION, &key, stored)
+    let version = if stored.first() == Some(&PLAIN_VERSION) { PLAIN_VERSION } else { VERSION };
+    record::open("filings", version, &key, stored)
 }
 
 /// Merges filings into the stored ones.
@@ -26,7 +30,8 @@ pub(crate) fn write(txn: &WriteTransaction, filings: &Filings) -> Result<()> {
         let stored = table.get(id)?.map(|stored| decode(*id, stored.value())).transpose()?;
         let mut merged = stored.unwrap_or_default();
         if merged.join(filing) {
-            table.insert(id, record::seal(VERSION, &id.to_le_bytes(), &merged)?.as_slice())?;
+            let version = if merged.terms.has_observations() { VERSION } else { PLAIN_VERSION };
+            table.insert(id, record::seal(version, &id.to_le_bytes(), &merged)?.as_slice())?;
         }
     }
     Ok(())

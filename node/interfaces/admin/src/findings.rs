@@ -84,10 +84,10 @@ impl FindingSource {
         }
     }
 
-    /// Returns all findings, in no particular order. A large set is fetched in ID ranges, because a
-    /// node scans the whole range for each page.
+    /// Returns all findings that have not settled, in no particular order. A large set is fetched
+    /// in ID ranges, because a node scans the whole range for each page.
     pub async fn list_all(&self) -> Result<Vec<ReplicatedFinding>, Error> {
-        let query = FindingQuery::default();
+        let query = FindingQuery { skips_settled: true, ..FindingQuery::default() };
         let first = self.list(FindingQuery { limit: RANGE_PAGE_SIZE, ..query.clone() }).await?;
         if first.matching <= first.records.len() as u64 {
             return Ok(first.records);
@@ -131,7 +131,11 @@ impl FindingSource {
         let mut all = Filings::new();
         loop {
             let after = all.last_key_value().map(|(id, _)| *id);
-            match node.data_request(&DataRequest::Filings { after }).await {
+            let mut response = node.data_request(&DataRequest::FullFilings { after }).await;
+            if let Err(Error::Declined(_)) = response {
+                response = node.data_request(&DataRequest::Filings { after }).await;
+            }
+            match response {
                 Ok(DataResponse::Filings(page)) if page.is_empty() => return Ok(all),
                 Ok(DataResponse::Filings(page)) => all.extend(page),
                 Ok(other) => return unexpected(&other),

@@ -4,11 +4,13 @@ use super::client::unexpected;
 use super::{ClusterClient, CommitOutcome, Error};
 use cluster::control::{ControlRequest, ControlResponse};
 use coordination::control_log::{
-    BACKGROUND_SEVERITY_FLAG, Command, HIGH_PRIORITY_FLAG, INTERNAL_NETWORKS_FLAG,
+    BACKGROUND_QUIET_FLAG, BACKGROUND_SEVERITY_FLAG, Command, HIGH_PRIORITY_FLAG,
+    INTERNAL_NETWORKS_FLAG,
 };
 use datapath::protocol::priority::check_senders;
 use features::networks::InternalNetworks;
 use incidents::grouping::BackgroundSeverity;
+use incidents::settled::QuietPeriod;
 use std::collections::BTreeMap;
 
 /// The flags at one point of the control log.
@@ -52,6 +54,9 @@ impl ClusterClient {
             severity
                 .parse::<BackgroundSeverity>()
                 .map_err(|error| Error::Declined(error.to_string()))?;
+        }
+        if let (BACKGROUND_QUIET_FLAG, Some(period)) = (name, value) {
+            period.parse::<QuietPeriod>().map_err(|error| Error::Declined(error.to_string()))?;
         }
         self.propose(Command::SetFlag { name: name.into(), value: value.map(Into::into) }).await
     }

@@ -50,6 +50,10 @@ impl IncidentSelection {
         Self { statuses, assignee: None, is_folded: Some(false), findings: None }
     }
 
+    pub fn includes_closed(&self) -> bool {
+        self.statuses.contains(&TriageStatus::Closed)
+    }
+
     pub fn matches(&self, incident: &IncidentRecord) -> bool {
         let is_assigned = |name: &str| match name {
             "" => incident.assignees.is_empty(),

@@ -8,9 +8,11 @@ use coordination::clock::Stamp;
 use domain::{Incident, Severity, Text};
 use host::clock::wall;
 use incident_service::client::IncidentClient;
-use incident_service::{Outcome, RiskQuery, local};
+use incident_service::{Outcome, RiskQuery, SettledKey, local};
 use incidents::risk::EntityRisk;
-use incidents::{Action, HistoryItem, IncidentId, IncidentList, IncidentRecord, Records, Snapshot};
+use incidents::{
+    Action, Derivation, HistoryItem, IncidentId, IncidentList, IncidentRecord, Records,
+};
 use std::sync::Arc;
 
 impl NodeClient {
@@ -20,7 +22,8 @@ impl NodeClient {
 }
 
 impl FindingSource {
-    /// Returns all incidents. A `known` list is returned again if it is still current.
+    /// Returns the incidents that have not settled, and those that just have. A `known` list is
+    /// returned again if it is still current.
     pub async fn incident_list(
         &self,
         known: Option<&Arc<IncidentList>>,
@@ -49,7 +52,7 @@ impl FindingSource {
         let findings = self.list_all().await?;
         let filings = self.filings().await?;
         let stamp = Stamp { wall: wall(), ..Stamp::default() };
-        Ok(Snapshot::new(&findings, &filings, Records::default(), stamp).list)
+        Ok(Derivation::new(&findings, &filings, Records::default(), stamp).list)
     }
 
     /// Returns the summaries of the incidents that are not closed, in queue order.
@@ -64,8 +67,20 @@ impl FindingSource {
 
     /// Looks up an incident by any ID that it was shown with.
     pub async fn incident(&self, id: IncidentId) -> Result<IncidentRecord, Error> {
-        let list = self.incident_list(None).await?;
-        Ok(list.resolve(id).ok_or(incidents::Error::UnknownIncident(id))?.clone())
+        self.resolve_incident(&*self.incident_list(None).await?, id).await
+    }
+
+    /// Like [`Self::incident`], with a list that the caller already has.
+    pub async fn resolve_incident(
+        &self,
+        list: &IncidentList,
+        id: IncidentId,
+    ) -> Result<IncidentRecord, Error> {
+        let incident = match list.resolve(id) {
+            Some(incident) => Some(incident.clone()),
+            None => self.settled_incident(SettledKey::Incident(id)).await?,
+        };
+        Ok(incident.ok_or(incidents::Error::UnknownIncident(id))?)
     }
 
     /// Returns an incident's changes and comments, oldest first.
@@ -83,7 +98,7 @@ impl FindingSource {
 
     pub async fn risk(&self, query: RiskQuery) -> Result<Vec<EntityRisk>, Error> {
         Ok(match self {
-            Self::Local(store) => query.run(&local::snapshot(store, wall())?),
+            Self::Local(store) => query.run(&local::snapshot(store, wall())?.assessment.risk),
             Self::Cluster { node, .. } => node.incidents().risk(query).await?,
         })
     }

@@ -45,6 +45,7 @@ mod responses;
 pub mod risk_output;
 pub mod rules;
 mod search;
+mod settled;
 mod sites;
 mod source_status;
 mod sources;

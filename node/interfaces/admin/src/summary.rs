@@ -4,6 +4,8 @@
 use super::{Error, FindingSource};
 use datapath::receiver::accounting::HOST_PREFIX;
 use domain::Timestamp;
+use incident_service::SettledSearch;
+use incidents::settled::SettledFinding;
 use incidents::targets::ResponseTargets;
 use node_health::source_monitor::{SourceList, SourceState};
 use report::summary::{SourceCoverage, Summary, SummaryInputs};
@@ -16,9 +18,21 @@ impl FindingSource {
         targets: &ResponseTargets,
         now: Timestamp,
     ) -> Result<Summary, Error> {
-        let findings = self.list_all().await?;
-        let filings = self.filings().await?;
-        let incidents = self.incident_list(None).await?;
+        let mut findings = self.list_all().await?;
+        let mut filings = self.filings().await?;
+        let incidents = self.all_incidents().await?;
+
+        // The report compares the period with the one before.
+        let since = Some(now.plus_secs(-2.0 * 86_400.0 * f64::from(days)));
+        let add = |page: Vec<SettledFinding>| {
+            for SettledFinding { record, filing } in page {
+                filings.extend(filing.map(|filing| (record.id, filing)));
+                findings.push(record);
+            }
+            true
+        };
+        self.search_settled(SettledSearch { since, ..SettledSearch::default() }, add).await?;
+
         let targets = *targets;
         let sources = match self.cluster() {
             Some(cluster) => Some(source_coverage(&cluster.sources().await?)),

@@ -2,7 +2,7 @@
 
 use super::client::unexpected;
 use super::{Error, NodeClient};
-use cluster::control::{ControlRequest, ControlResponse};
+use cluster::control::{ControlRequest, ControlResponse, UNDECODABLE};
 use cluster::replication::{
     FindingPage, FindingQuery, FindingRank, ReplicatedFinding, TriageUpdate,
 };
@@ -103,6 +103,13 @@ impl NodeClient {
     /// Returns up to [`FindingQuery::limit`] findings that match `query`, fetching as many pages as
     /// needed.
     pub async fn list_findings(&self, query: FindingQuery) -> Result<FindingList, Error> {
+        if query.skips_settled {
+            match self.pages(query.clone(), ControlRequest::ListUnsettledFindings).await {
+                // A node of 0.3.0 or older has no settled findings.
+                Err(Error::Declined(reason)) if reason.starts_with(UNDECODABLE) => {}
+                result => return result,
+            }
+        }
         self.pages(query, ControlRequest::ListFindings).await
     }
 

@@ -66,8 +66,7 @@ impl ApiState {
     }
 
     async fn incident(&self, id: IncidentId) -> Result<IncidentRecord, admin::Error> {
-        let list = self.incident_list().await?;
-        Ok(list.resolve(id).ok_or(incidents::Error::UnknownIncident(id))?.clone())
+        self.findings.resolve_incident(&*self.incident_list().await?, id).await
     }
 
     async fn incident_details(&self, id: IncidentId) -> Result<Json<IncidentDetails>, Problem> {
@@ -133,7 +132,8 @@ async fn incidents(
     let list = api.incident_list().await?;
     wanted.is_folded = folded;
     let search = search::findings::Query::parse(q.as_deref().unwrap_or_default(), api.wall());
-    wanted.findings = api.findings.matching_ids(&search.map_err(Problem::bad_request)?).await?;
+    let search = search.map_err(Problem::bad_request)?;
+    let list = api.findings.prepare_selection(&mut wanted, &search, list).await?;
 
     let matching = || list.incidents.iter().filter(|incident| wanted.matches(incident));
     let page =

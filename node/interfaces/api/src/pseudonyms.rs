@@ -55,8 +55,10 @@ impl ApiState {
         query: &PseudonymQuery,
     ) -> Result<Vec<PseudonymousIncident>, Problem> {
         let (pseudonyms, findings) = self.pseudonyms()?;
-        let all = self.findings.incident_list(None).await?;
-
+        let mut all = self.findings.incident_list(None).await?;
+        if query.closed {
+            all = self.findings.with_settled(all).await?;
+        }
         let selected =
             all.incidents.iter().filter(|incident| query.closed || !incident.is_closed());
         let page = selected.skip(query.offset).take(PAGE_SIZE);
@@ -116,7 +118,7 @@ pub async fn reveal(
         .await;
     if name.is_none() {
         // Findings may know a host only by its address, while their incident shows its name.
-        let all = api.findings.incident_list(None).await?;
+        let all = api.findings.all_incidents().await?;
         let mut names = all.incidents.iter().map(|incident| incident.summary.entity.to_string());
         name = names.find(|name| pseudonyms.of(name) == pseudonym);
     }

@@ -66,11 +66,12 @@ pub struct EmergencyStopRequest {
     stopped: bool,
 }
 
-/// Identifies a finding.
+/// Identifies a finding or an incident.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct ProposalQuery {
-    /// The finding's ID.
+    /// The ID of a finding, or that of an incident for the actions on each of its parties.
+    #[serde(alias = "incident")]
     finding: String,
 }
 
@@ -88,7 +89,8 @@ pub async fn runs(api: SharedState) -> Result<Json<RunList>, Problem> {
 
 /// Recommend playbooks for a finding
 ///
-/// Returns each playbook's estimated success rate, expected duration and planned actions.
+/// Returns each playbook's estimated success rate, expected duration and planned actions. With the
+/// ID of an incident, it returns the playbooks for each of its parties.
 #[utoipa::path(
     get,
     path = "/api/v1/responses/proposals",

@@ -110,7 +110,7 @@ pub async fn collect(
     let audit = audit::collect(cluster, period, &mut incomplete).await?;
     let privacy = reachable(cluster.privacy_status().await?, "retention", &mut incomplete);
     let vaults = reachable(cluster.vault_status().await?, "encryption", &mut incomplete);
-    let incidents = source.incident_list(None).await?;
+    let incidents = source.all_incidents().await?;
 
     let mut tables = vec![
         coverage::sources(&cluster.sources().await?),

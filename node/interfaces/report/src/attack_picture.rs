@@ -28,9 +28,10 @@ const MAX_LABEL_CHARS: usize = 22;
 /// Renders the picture and its legend, or nothing without steps. `link` gives a lane's page.
 pub fn attack_picture<'a>(
     steps: impl IntoIterator<Item = &'a Step>,
+    parties: &[domain::Party],
     link: &dyn Fn(&Entity) -> Option<String>,
 ) -> Markup {
-    let layout = Layout::new(steps);
+    let layout = Layout::new(steps, parties);
     if layout.steps.is_empty() {
         return html! {};
     }

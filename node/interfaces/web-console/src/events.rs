@@ -5,7 +5,7 @@
 
 use super::actions::{ApiRouter, call_api, error_detail};
 use super::forms::{ApiCall, Form};
-use super::widgets::events::{self as view, host_query, refine};
+use super::widgets::events::{self as view, refine};
 use super::widgets::{incident_url, severity_tag, url_encode};
 use super::{Console, PageContent, PageRequest, layout, overview, rules, saved_searches};
 use api::problem::Problem;
@@ -85,17 +85,31 @@ fn page_search(mut query: String, request: &PageRequest) -> SearchRequest {
 struct PageEntity<'a> {
     kind: &'static str,
     name: &'a str,
-    query: String,
 }
 
 fn entity(request: &PageRequest) -> Option<PageEntity<'_>> {
     match (request.param("host"), request.param("account")) {
         ("", "") => None,
-        ("", name) => Some(PageEntity { kind: "Account", name, query: view::account_query(name) }),
+        ("", name) => Some(PageEntity { kind: "Account", name }),
         (name, _) => {
             let kind = if name.parse::<std::net::IpAddr>().is_ok() { "Address" } else { "Host" };
-            Some(PageEntity { kind, name, query: host_query(name) })
+            Some(PageEntity { kind, name })
         }
+    }
+}
+
+impl PageEntity<'_> {
+    /// Returns the query for its events, and the panel of its incidents, under any of its names.
+    async fn look_up(&self, api: &Console) -> (String, Markup) {
+        let loaded = api.finding_snapshot().await.ok();
+        let snapshot = loaded.clone().unwrap_or_default();
+        let (query, names) = if self.kind == "Account" {
+            (view::account_query(self.name), snapshot.account_names(self.name))
+        } else {
+            let names = snapshot.host_names(self.name);
+            (view::hosts_query(&names), names)
+        };
+        (query, incidents(&snapshot.incidents_naming_any(&names), self.name, loaded.is_some()))
     }
 }
 
@@ -119,10 +133,12 @@ pub async fn page(
 
     let entity = entity(&request);
     let mut content = frame(&api, &request).await;
-    let query = match &entity {
-        Some(entity) => Some(entity.query.clone()),
-        None => request.query.get("q").cloned(),
-    };
+    let mut query = request.query.get("q").cloned();
+    if let Some(entity) = &entity {
+        let (own_query, incidents) = entity.look_up(&api).await;
+        query = Some(own_query);
+        content.left.push(incidents);
+    }
     let search = page_search(query.clone().unwrap_or_default(), &request);
     let result: Option<Result<SearchResponse, _>> = match query {
         Some(_) => Some(post(&routes, &headers, "/api/v1/search", json!(search)).await),
@@ -136,8 +152,7 @@ pub async fn page(
         }
     };
 
-    if let Some(PageEntity { name, .. }) = entity {
-        content.left.push(incidents(&api, name).await);
+    if entity.is_some() {
         content.left.extend(super::risk::details(&api, &request, None).await);
     }
     match result {
@@ -199,12 +214,7 @@ async fn pin_form(
 }
 
 /// Renders the incidents that involve a host or account.
-async fn incidents(api: &Console, name: &str) -> Markup {
-    let snapshot = api.finding_snapshot().await;
-    let key = name.to_lowercase();
-    let all: Vec<_> =
-        snapshot.iter().flat_map(|snapshot| snapshot.incidents_naming(&key)).collect();
-
+fn incidents(all: &[&incidents::IncidentRecord], name: &str, is_loaded: bool) -> Markup {
     html! {
         section.panel #entity-incidents {
             header {
@@ -216,7 +226,7 @@ async fn incidents(api: &Console, name: &str) -> Markup {
 
             @if all.is_empty() {
                 p.none {
-                    @if snapshot.is_ok() {
+                    @if is_loaded {
                         "No incident involves it."
                     } @else {
                         "Failed to load them."

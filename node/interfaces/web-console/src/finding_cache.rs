@@ -10,6 +10,10 @@
 //! counts the notified changes. Its *generation* counts the invalidations, each of which forces a
 //! refresh.
 
+mod settled;
+
+pub use settled::MAX_SETTLED;
+
 use crate::Console;
 use admin::{Error, assignee, label_of};
 use api::ApiState;
@@ -18,9 +22,11 @@ use coordination::findings::TriageStatus;
 use domain::entity::Entity;
 use domain::targets::{target_account, target_call, target_host};
 use domain::terms::TermKind;
-use domain::{Classification, Filings, FindingId, Severity, Text, Timestamp, lock};
+use domain::{Classification, Filings, FindingId, Host, Party, Severity, Text, Timestamp, lock};
+use identity::Directory;
 use incidents::{IncidentList, IncidentRecord, finding_status};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::watch;
@@ -99,9 +105,11 @@ fn is_open(record: &ReplicatedFinding) -> bool {
     finding_status(record.triage()) != TriageStatus::Closed
 }
 
-/// Names that exist on every host, and so do not relate two incidents.
-const BUILT_IN: [&str; 7] =
-    ["system", "local service", "network service", "root", "localhost", "127.0.0.1", "::1"];
+/// Returns whether a name exists on every host, and so does not relate two incidents.
+fn is_ubiquitous(name: &str) -> bool {
+    let is_loopback = name.parse().is_ok_and(|address: IpAddr| address.is_loopback());
+    is_loopback || name == "localhost" || !identity::is_personal_account(name)
+}
 
 /// The kind of a name in a finding. Only the kinds up to `Domain` relate incidents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -180,6 +188,7 @@ pub struct FindingSnapshot {
     incident_index: HashMap<FindingId, usize>,
     /// The incidents that involve each host or account, by its name in lower case.
     name_index: HashMap<String, Vec<usize>>,
+    directory: Directory,
     pub filings: Arc<Filings>,
     /// The total number of findings, open and closed.
     pub total: usize,
@@ -202,11 +211,16 @@ impl FindingSnapshot {
         let mut snapshot = Self { rows, row_index, filings, total, ..Self::default() };
         for (index, incident) in records.incidents.iter().enumerate() {
             snapshot.incident_index.extend(incident.findings().map(|id| (id, index)));
-            for name in snapshot.names(incident) {
+            let mut names = snapshot.names(incident);
+            let parties = incident.summary.parties.iter().flat_map(Party::names);
+            names.extend(parties.map(|name| name.to_lowercase().to_string()));
+            for name in names {
                 snapshot.name_index.entry(name).or_default().push(index);
             }
         }
-        Self { records, ..snapshot }
+
+        let parties = records.incidents.iter().flat_map(|incident| &incident.summary.parties);
+        Self { directory: Directory::of_parties(parties), records, ..snapshot }
     }
 
     /// Returns the accounts, hosts and domains that relate an incident to others, in lower case.
@@ -215,8 +229,38 @@ impl FindingSnapshot {
             incident.findings().take(MAX_INDEXED_FINDINGS).filter_map(|id| self.record(id));
         let names = records.flat_map(|record| finding_names(record, &self.filings));
         let names = names.filter(|(kind, _)| *kind <= NameKind::Domain);
-        let is_built_in = |name: &str| name.starts_with("nt authority") || BUILT_IN.contains(&name);
-        names.map(|(_, name)| name.to_lowercase()).filter(|name| !is_built_in(name)).collect()
+        let parties = incident.summary.parties.iter().map(|party| party.name.to_string());
+        let names = names.map(|(_, name)| name).chain(parties);
+        names.map(|name| name.to_lowercase()).filter(|name| !is_ubiquitous(name)).collect()
+    }
+
+    /// Returns the name that a person gave for a host, and then its other names and addresses.
+    pub fn host_names(&self, name: &str) -> Vec<String> {
+        let mut names = vec![name.to_lowercase()];
+        if let Host::Name(identity) = self.directory.find_host(&Host::parse(name)) {
+            let addresses = self.directory.addresses().filter(|(_, host)| *host == identity);
+            let others = addresses.map(|(address, _)| address.to_string());
+            for other in others.chain([identity.to_string()]) {
+                if !names.contains(&other) {
+                    names.push(other);
+                }
+            }
+        }
+        names
+    }
+
+    /// Like [`Self::host_names`], for an account.
+    pub fn account_names(&self, name: &str) -> Vec<String> {
+        let mut names = vec![name.to_lowercase(), self.directory.account(name, None).to_string()];
+        names.dedup();
+        names
+    }
+
+    /// Returns the incidents that involve any of `names`, in the order of `records`.
+    pub fn incidents_naming_any(&self, names: &[String]) -> Vec<&IncidentRecord> {
+        let indices = names.iter().filter_map(|name| self.name_index.get(name)).flatten();
+        let indices: BTreeSet<usize> = indices.copied().collect();
+        indices.into_iter().map(|index| &self.records.incidents[index]).collect()
     }
 
     /// Returns the incidents whose [`Self::names`] include `name`, in the order of `records`.

@@ -5,45 +5,36 @@
 //! shows the results of one `detect` run, without a cluster. In the URL, `q` is the search, `from`
 //! the offset of the page, and `on` the finding in the preview pane.
 
-use super::finding_cache::{FindingRow, FindingSnapshot};
+mod preview;
+
+use super::finding_cache::{FindingRow, FindingSnapshot, MAX_SETTLED};
 use super::widgets::{
-    Lanes, age_indicator, assignee_tag, badge, classification_label, empty_state, error_panel,
-    icon, not_allowed, pagination, severity_tag, short_time, url_encode, with_code_spans,
+    Lanes, age_indicator, assignee_tag, classification_label, empty_state, error_panel, icon,
+    not_allowed, pagination, severity_tag, short_time, url_encode, with_code_spans,
 };
 use super::{Console, PageContent, PageRequest};
 use admin::label_of;
-use admin::query::{FIELDS, Query, QueryError, quote};
+use admin::query::{FIELDS, Query, QueryError};
 use cluster::replication::ReplicatedFinding;
 use coordination::roles::Resource;
-use domain::terms::TermKind;
-use domain::{Classification, FindingId, Severity, Text, Timestamp, technique};
-use formatting::{list, number, plural, severity_key, span, visible};
+use domain::{Classification, FindingId, Severity, Text, Timestamp};
+use formatting::{number, plural, severity_key, visible};
 use maud::{Markup, html};
-use pipeline::findings::view::{severity_name, voters};
+use pipeline::findings::view::severity_name;
 use std::cmp::Reverse;
-use std::collections::{BTreeSet, HashSet};
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 /// More rows than a user reads, but few enough to resend whenever one changes.
 const PAGE_SIZE: usize = 100;
 
-/// The number of targets and rules listed for a finding.
-const MAX_LISTED: usize = 4;
-
 /// The views of the list, as (query value, label).
 const VIEWS: [(&str, &str); 4] =
     [("open", "Open"), ("mine", "Mine"), ("nobody", "Unassigned"), ("closed", "Closed")];
 
-/// The search terms in the preview, as (kind, label, search field).
-const PREVIEW_TERMS: [(TermKind, &str, &str); 6] = [
-    (TermKind::Signature, "Signatures", "signature"),
-    (TermKind::User, "Accounts", "user"),
-    (TermKind::Alias, "Addresses", "host"),
-    (TermKind::Domain, "Domains", "domain"),
-    (TermKind::Process, "Processes", "process"),
-    (TermKind::File, "Files", "file"),
-];
+/// The views of the background that is open, and of that which has closed by itself.
+const BACKGROUND_VIEWS: [&str; 2] = ["background", "settled"];
 
 /// The findings of a snapshot that match a query.
 pub struct Matches {
@@ -126,6 +117,11 @@ impl<'a> Row<'a> {
         self.only.map_or_else(|| self.all.severity(), ReplicatedFinding::effective_severity)
     }
 
+    fn is_background(self) -> bool {
+        let incident = |record: &ReplicatedFinding| self.snapshot.incident_of(record.id);
+        self.records().all(|own| incident(own).is_some_and(|own| own.is_minor_background()))
+    }
+
     fn verdicts(self) -> u64 {
         self.only.map_or_else(|| self.all.verdicts(), ReplicatedFinding::verdicts)
     }
@@ -170,9 +166,39 @@ impl ListFilter<'_> {
         let user = self.request.user.as_ref();
         match view {
             "mine" => is_open && user.is_some_and(|user| row.assignees().any(|name| name == user)),
+            "closed" | "settled" => !is_open,
+            "background" => is_open && row.is_background(),
+            _ if self.hides_background() && row.is_background() => false,
             "nobody" => is_open && row.assignee().is_none(),
-            "closed" => !is_open,
             _ => is_open,
+        }
+    }
+
+    /// Returns whether background is left out. A search finds it like any other finding.
+    fn hides_background(&self) -> bool {
+        self.request.param("q").trim().is_empty()
+    }
+
+    /// Renders the links to the background that the view leaves out.
+    fn background_note(&self, rows: &[Row<'_>]) -> Markup {
+        let hidden = count_findings(rows, |row| self.is_in_view("background", row));
+        html! {
+            p.lede #background {
+                @if self.view == "settled" {
+                    "Background that has closed by itself. A search lists up to "
+                    (number(MAX_SETTLED as u64)) " findings."
+                } @else {
+                    @if hidden > 0 && self.hides_background() && self.view != "background" {
+                        a href=(url_with(self.request, "view", "background")) {
+                            (plural(hidden, "finding", "findings")) " of background"
+                        }
+                        " hidden. "
+                    }
+                    @if !self.is_standalone {
+                        a href=(url_with(self.request, "view", "settled")) { "Settled background" }
+                    }
+                }
+            }
         }
     }
 
@@ -192,6 +218,8 @@ impl ListFilter<'_> {
             "nobody" => ("unassigned ", ""),
             "closed" if self.is_standalone => ("labelled ", ""),
             "closed" => ("closed ", ""),
+            "settled" => ("settled ", ""),
+            "background" => ("open ", " of background"),
             _ => ("open ", ""),
         };
         let amount = if count == 0 { "No".to_owned() } else { number(count) };
@@ -226,10 +254,10 @@ fn url_with(request: &PageRequest, name: &str, value: &str) -> String {
 }
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
-    let view = VIEWS.iter().find(|(view, _)| *view == request.param("view"));
+    let mut views = VIEWS.iter().map(|(view, _)| *view).chain(BACKGROUND_VIEWS);
     let filter = ListFilter {
         request,
-        view: view.map_or("open", |(view, _)| view),
+        view: views.find(|view| *view == request.param("view")).unwrap_or("open"),
         severity: Severity::parse(request.param("severity")),
         now: api.wall(),
         is_standalone: api.findings().cluster().is_none(),
@@ -252,9 +280,16 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         }
     };
 
-    let matches = match api.finding_snapshot().await {
-        Ok(snapshot) => Matches::new(snapshot, query).await,
-        Err(error) => Err(error.to_string()),
+    let matches = match filter.view {
+        // The node has already searched these.
+        "settled" => match api.settled_findings(query).await {
+            Ok(snapshot) => Matches::new(snapshot, Query::default()).await,
+            Err(error) => Err(error),
+        },
+        _ => match api.finding_snapshot().await {
+            Ok(snapshot) => Matches::new(snapshot, query).await,
+            Err(error) => Err(error.to_string()),
+        },
     };
     let matches = match matches {
         Ok(matches) => matches,
@@ -274,7 +309,8 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     content(
         head(&filter, &filter.headline(&listed), Some(&rows)),
         table(&filter, &matches, &listed, selected),
-        selected.map_or_else(|| html! { div #peek {} }, |row| preview_pane(&filter, &matches, row)),
+        selected
+            .map_or_else(|| html! { div #peek {} }, |row| preview::pane(&filter, &matches, row)),
     )
 }
 
@@ -314,8 +350,8 @@ fn head(filter: &ListFilter<'_>, headline: &str, rows: Option<&[Row<'_>]>) -> Ma
     html! {
         div #head {
             div.head.slim {
-                div { h1 { (headline) } }
-                (view_chips(filter, rows))
+                div { h1 { (headline) } (filter.background_note(rows.unwrap_or_default())) }
+                (view_chips(filter, rows.filter(|_| filter.view != "settled")))
             }
             form.filter role="search" action="/threats" {
                 @for (name, value) in kept {
@@ -547,126 +583,6 @@ fn bulk_actions(request: &PageRequest, is_standalone: bool) -> Markup {
                 button.btn name="say" value=(choice) disabled[!can_write] { (name) }
             }
             @if !can_write { (not_allowed(request)) }
-        }
-    }
-}
-
-/// Formats the first few distinct values as a list.
-fn short_list<'a>(all: impl Iterator<Item = &'a Text>) -> Option<String> {
-    let mut names: Vec<String> = all.map(|name| visible(name)).collect();
-    names.sort();
-    names.dedup();
-
-    let more = names.len().saturating_sub(MAX_LISTED);
-    names.truncate(MAX_LISTED);
-    if more > 0 {
-        names.push(format!("{more} more"));
-    }
-    (!names.is_empty()).then(|| list(&names))
-}
-
-/// Renders the names in the events of a row's findings. Each links to a search for it.
-fn term_facts(snapshot: &FindingSnapshot, row: Row<'_>) -> Markup {
-    let filings: Vec<_> =
-        row.records().filter_map(|record| snapshot.filings.get(&record.id)).collect();
-    let distinct_terms = |kind| -> Vec<&str> {
-        let mut seen = BTreeSet::new();
-        let terms = filings.iter().flat_map(|filing| filing.terms.of(kind));
-        terms.filter(|term| seen.insert(*term)).collect()
-    };
-
-    html! {
-        @for (kind, label, field) in PREVIEW_TERMS {
-            @let terms = distinct_terms(kind);
-            @if !terms.is_empty() {
-                dt { (label) }
-                dd.terms {
-                    @for term in terms.iter().take(MAX_LISTED) {
-                        a href={ "/threats?q=" (url_encode(&quote(field, term))) } {
-                            (visible(term))
-                        }
-                    }
-                    @if terms.len() > MAX_LISTED {
-                        span.soft { (terms.len() - MAX_LISTED) " more" }
-                    }
-                }
-            }
-        }
-    }
-}
-
-fn preview_facts(matches: &Matches, row: Row<'_>, now: Timestamp) -> Markup {
-    let first = row.first();
-    let (from, to) = row.time_range();
-
-    let mut models: Vec<&str> = row.records().flat_map(voters).collect();
-    models.sort_unstable();
-    models.dedup();
-    let rules = short_list(row.records().flat_map(|record| record.rules.iter()));
-    let targets = short_list(row.records().flat_map(|record| record.targets.iter()));
-
-    html! {
-        dl.facts {
-            dt { "Time" }
-            dd title=(span(from, to)) {
-                (short_time(from, now)) @if to > from { " to " (short_time(to, now)) }
-            }
-            @if let Some(targets) = targets { dt { "Target" } dd { (targets) } }
-            (term_facts(&matches.snapshot, row))
-            @if !models.is_empty() { dt { "Detectors" } dd { (models.join(", ")) } }
-            @if let Some(rules) = rules { dt { "Rules" } dd { (rules) } }
-            @if let Some(technique) = &first.technique {
-                dt { "Technique" }
-                dd {
-                    (visible(&technique::label(technique)))
-                }
-            }
-            @if let Some(incident) = matches.snapshot.incident_of(first.id) {
-                dt { "Incident" }
-                dd { a href={ "/incidents/" (incident.id) } { (incident.id) } }
-            }
-            @if let Some(assignee) = row.assignee() {
-                dt { "Assignee" } dd { (visible(assignee)) }
-            }
-            @if let Some(label) = row.label() {
-                dt { "Label" } dd { (classification_label(label)) }
-            }
-        }
-    }
-}
-
-fn preview_pane(filter: &ListFilter<'_>, matches: &Matches, row: Row<'_>) -> Markup {
-    let &ListFilter { request, now, is_standalone, .. } = filter;
-    let first = row.first();
-    let id = first.id.to_string();
-    let subject = visible(&first.entity.to_string());
-    let name = matches.name(first);
-    let preposition = first.to_finding().entity_role().preposition();
-    let can_write = request.can_write(Resource::Threats);
-    let actions = TriageAction::available(is_standalone, filter.is_in_view("closed", row));
-
-    html! {
-        aside.panel.pane #peek data-of=(id) aria-labelledby="peek-title" {
-            div.body.stack {
-                p.path.mono { (&id[..12]) }
-                h2 #peek-title { (name) " " (preposition) " " (subject) }
-                p.tagline {
-                    (badge(row.severity()))
-                    span.soft { (plural(row.verdicts(), "matching event", "matching events")) }
-                }
-                (preview_facts(matches, row, now))
-                form.acts method="post" action="/do/triage" {
-                    input type="hidden" name="back" value=(url_with(request, "", ""));
-                    input type="hidden" name="findings" value=(row.ids());
-                    a.btn.main href={ "/threats/" (id) } { "Open" }
-                    @for TriageAction { choice, name, key } in actions {
-                        button.btn name="say" value=(choice) data-key=(key) disabled[!can_write] {
-                            (name) " " kbd { (key) }
-                        }
-                    }
-                }
-                @if !can_write { (not_allowed(request)) }
-            }
         }
     }
 }

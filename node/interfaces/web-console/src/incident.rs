@@ -9,6 +9,7 @@
 mod annotations;
 mod context;
 mod loading;
+mod parties;
 mod picture;
 mod story;
 mod triage;
@@ -24,11 +25,13 @@ use cluster::replication::ReplicatedFinding;
 use domain::{Example, FindingId, Timestamp};
 use formatting::{duration, list, plural, visible};
 use futures_util::future::join_all;
+use incident_service::SettledKey;
 use incidents::targets::ResponseTargets;
 use incidents::{ClosingReason, IncidentRecord, TriageStatus};
 use loading::{Examples, Loaded};
 use maud::{Markup, html};
 use std::collections::{BTreeSet, HashSet};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -165,6 +168,25 @@ fn collect_evidence<'a>(
     (evidence, problems)
 }
 
+/// Returns a snapshot of the settled incident that the URL names, if it names one.
+async fn settled_snapshot(
+    api: &Console,
+    request: &PageRequest,
+    snapshot: &FindingSnapshot,
+) -> Option<Arc<FindingSnapshot>> {
+    if Case::new(api, request, snapshot).is_some_and(|case| !case.incident.details.is_settled) {
+        return None;
+    }
+
+    let key = if request.page == "/incidents/{id}" {
+        SettledKey::Incident(request.id.parse().ok()?)
+    } else {
+        let reference = pipeline::findings::parse_finding_id(&request.id).ok()?;
+        SettledKey::Finding(api.findings().get(&reference).await.ok()?.record.id)
+    };
+    api.settled_incident(key).await.ok().filter(|settled| settled.total > 0)
+}
+
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let snapshot = match api.finding_snapshot().await {
         Ok(snapshot) => snapshot,
@@ -173,6 +195,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             return PageContent::unavailable("Incident", "incident", "Incident", panel);
         }
     };
+    let snapshot = settled_snapshot(api, request, &snapshot).await.unwrap_or(snapshot);
     let Some(mut case) = Case::new(api, request, &snapshot) else {
         return not_found(request, &snapshot);
     };
@@ -215,7 +238,9 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         ]
     };
 
-    let mut right = vec![triage::actions(api, &case, &related), triage::next_steps(&case)];
+    let mut right = vec![triage::actions(api, &case, &related)];
+    right.extend(parties::render(&case));
+    right.push(triage::next_steps(&case));
     right.extend(respond);
     right.extend(context::first_seen(&evidence));
     right.extend([
@@ -235,7 +260,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     }
 }
 
-/// Renders the playbooks that apply to the leading finding. A standalone run has none.
+/// Renders the playbooks that apply to the incident's parties. A standalone run has none.
 async fn respond_panel(
     api: &Console,
     case: &Case<'_>,
@@ -244,7 +269,14 @@ async fn respond_panel(
     let (cluster, lead) = api.findings().cluster().zip(lead)?;
     let id = lead.id.to_string();
     let entity = lead.entity.to_string();
-    let load = async { tokio::try_join!(cluster.proposals(&id), cluster.runs()) };
+    let propose = async {
+        match cluster.proposals(&case.incident.id.to_string()).await {
+            // A node of an earlier release proposes playbooks only for a finding.
+            Err(_) => cluster.proposals(&id).await,
+            proposals => proposals,
+        }
+    };
+    let load = async { tokio::try_join!(propose, cluster.runs()) };
     Some(match timeout(PLAYBOOKS_TIMEOUT, load).await {
         Ok(Ok((proposals, mut runs))) => {
             let own: std::collections::BTreeSet<_> = case.incident.findings().collect();
@@ -312,6 +344,9 @@ fn head(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
                     ". Last seen " (time_tag(summary.last_seen, now)) ". "
                     a href=(crate::widgets::risk::risk_url(&summary.entity)) { "Risk" }
                 }
+                @if !case.incident.details.tickets.is_empty() {
+                    " · Ticket " b #ticket { (visible(&case.incident.ticket_list())) }
+                }
             }
 
             (priority_notes(case, targets))
@@ -378,6 +413,7 @@ pub fn status_label(incident: &IncidentRecord) -> String {
         (TriageStatus::Open, _) => format!("New{contained}"),
         (TriageStatus::InProgress, _) => format!("In progress{contained}"),
         (TriageStatus::Closed, Some(reason)) => format!("Closed as {}", reason_label(reason)),
+        (TriageStatus::Closed, None) if incident.details.is_settled => "Closed by itself".into(),
         (TriageStatus::Closed, None) => "Closed".into(),
     }
 }

@@ -16,7 +16,13 @@ pub fn plan(form: &Form) -> ActionPlan {
     match form.get("act").unwrap_or_default() {
         "run" => {
             let playbook = form.get("playbook").ok_or("select a playbook")?;
-            let body = json!({ "playbook": playbook, "finding": form.get("finding") });
+            let values: serde_json::Map<String, Value> = (form.0.iter())
+                .filter_map(|(name, value)| {
+                    Some((name.strip_prefix("value.")?.into(), json!(value)))
+                })
+                .collect();
+            let body =
+                json!({ "playbook": playbook, "finding": form.get("finding"), "values": values });
             call("POST", "", body).confirmed_by(format!("Started {playbook}"))
         }
         act @ ("stop-all" | "resume") => {

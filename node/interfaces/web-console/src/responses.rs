@@ -1,10 +1,12 @@
-//! The responses page: pending approvals, playbook runs with their history, and recommendations
-//! for a finding.
+//! The responses page: pending approvals, and playbook runs with their history.
 //!
 //! A *playbook* is a workflow of response actions, such as blocking an address, and a *run* is one
 //! execution of it. A run waits at a *question* until a user answers, as with an approval. Its
-//! *effects* are the actions that it has carried out, which last until they expire or are undone. A
-//! *proposal* is a playbook that is recommended for a finding.
+//! *effects* are the actions that it has carried out, which last until they expire or are undone.
+
+mod proposals;
+
+pub use proposals::proposals;
 
 use super::finding_cache::FindingSnapshot;
 use super::graph::graph;
@@ -18,7 +20,7 @@ use formatting::{plural, visible};
 use futures_util::future::join_all;
 use maud::{Markup, html};
 use response_service::message::{
-    AnswerKind, PlaybookProposal, RunDetail, RunEffectSummary, RunQuestion, RunState, RunSummary,
+    AnswerKind, RunDetail, RunEffectSummary, RunQuestion, RunState, RunSummary,
 };
 use std::time::Duration;
 
@@ -480,96 +482,6 @@ fn run_details(request: &PageRequest, run: &RunDetail, now: Timestamp) -> Markup
                 }
 
                 @if summary.can_undo && !can_write { (role_hint(request, "undo responses")) }
-            }
-        }
-    }
-}
-
-/// Renders the playbooks recommended for a finding, below the earlier `runs` for its entity.
-/// A playbook that already has an unfinished run is not offered again.
-pub fn proposals(
-    request: &PageRequest,
-    finding: &str,
-    all: &[PlaybookProposal],
-    runs: &[RunSummary],
-) -> Markup {
-    let can_write = request.can_write(Resource::Approvals);
-    let is_pending = |name: &str| runs.iter().any(|run| is_open(run) && run.playbook == name);
-    let offered = all.iter().filter(|proposal| !is_pending(&proposal.playbook));
-    let (eligible, others): (Vec<_>, Vec<_>) = offered.partition(|proposal| proposal.is_eligible);
-    let (open, finished): (Vec<_>, Vec<_>) = runs.iter().partition(|run| is_open(run));
-
-    html! {
-        section.panel #respond aria-labelledby="respond-title" {
-            header { h2 #respond-title { "Respond" } }
-
-            div.body.stack {
-                @for run in open.iter().chain(&finished).take(MAX_DETAILED_RUNS) {
-                    p { (title(run)) }
-                }
-                @if eligible.is_empty() && open.is_empty() {
-                    p.soft {
-                        "No active playbook applies. "
-                        a href="/playbooks" { "Playbooks" }
-                    }
-                }
-                @for (index, proposal) in eligible.iter().enumerate() {
-                    (proposal_details(proposal, finding, index == 0, can_write))
-                }
-                @if !can_write && !eligible.is_empty() { (role_hint(request, "run playbooks")) }
-
-                @if !others.is_empty() {
-                    details {
-                        summary { "Not applicable" }
-                        ul {
-                            @for proposal in others {
-                                li {
-                                    (visible(&proposal.playbook)) ": "
-                                    (visible(
-                                        proposal
-                                            .plan
-                                            .problems
-                                            .first()
-                                            .unwrap_or(&proposal.rationale),
-                                    ))
-                                }
-                            }
-                        }
-                    }
-                }
-            }
-        }
-    }
-}
-
-/// Renders a playbook with its plan and the button that runs it. The best one is expanded.
-fn proposal_details(
-    proposal: &PlaybookProposal,
-    finding: &str,
-    is_best: bool,
-    can_write: bool,
-) -> Markup {
-    html! {
-        details open[is_best] {
-            summary {
-                b { (visible(&proposal.playbook)) } " "
-                span.soft { (visible(&proposal.rationale)) }
-            }
-            @if !proposal.description.is_empty() {
-                p { (visible(&proposal.description)) }
-            }
-            ul { @for step in &proposal.plan.steps { li { (visible(step)) } } }
-            @if let Some(minutes) = proposal.minutes {
-                p.soft {
-                    "Takes about " (plural(minutes as u64, "minute", "minutes"))
-                    ". You can undo it under Responses."
-                }
-            }
-            form.acts method="post" action="/do/respond" {
-                input type="hidden" name="back" value="/responses";
-                input type="hidden" name="finding" value=(finding);
-                input type="hidden" name="playbook" value=(proposal.playbook);
-                button.btn.main[is_best] name="act" value="run" disabled[!can_write] { "Run" }
             }
         }
     }

@@ -1,10 +1,11 @@
 //! The JSON form of an incident, which the CLI, the API, streams and notification channels share.
 
 use super::view::status_name;
-use domain::{Incident, Timestamp};
+use domain::{Incident, Party, Timestamp};
 use formatting::time;
 use incidents::{ClosingReason, IncidentRecord};
 use serde::Serialize;
+use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 /// An incident with its triage state.
@@ -33,12 +34,16 @@ pub struct IncidentView {
     /// The reason for closing it.
     #[schema(value_type = Option<String>)]
     closing_reason: Option<ClosingReason>,
+    /// Whether it is background that has closed by itself.
+    settled: bool,
     /// The IDs of its closed findings.
     closed_findings: Vec<String>,
     /// The IDs of the incidents that were merged into it.
     aliases: Vec<String>,
     /// The ID of the earlier, closed incident of the same attack.
     previous: Option<String>,
+    /// The number of its ticket in each notification channel that has opened one.
+    tickets: BTreeMap<String, String>,
     /// The number of comments.
     comment_count: u64,
     /// The time at which it was opened.
@@ -71,9 +76,13 @@ impl From<&IncidentRecord> for IncidentView {
             tags: incident.annotations.tags.iter().map(ToString::to_string).collect(),
             detected_severity: incident.annotations.detected_severity.map(formatting::severity_key),
             closing_reason: incident.closing_reason,
+            settled: incident.details.is_settled,
             closed_findings: to_strings(&incident.closed_findings),
             aliases: to_strings(&incident.aliases),
             previous: incident.previous.map(|id| id.to_string()),
+            tickets: (incident.details.tickets.iter())
+                .map(|(channel, number)| (channel.to_string(), number.to_string()))
+                .collect(),
             comment_count: incident.comments,
             opened_at: incident.opened_at.into(),
             acknowledged_at: incident.acknowledged_at.map(Into::into),
@@ -125,6 +134,8 @@ pub struct IncidentSummary {
     first_seen: TimeView,
     /// The time of the last event.
     last_seen: TimeView,
+    /// The attackers and their victims, ordered by role, with up to 16 of each role.
+    parties: Vec<IncidentParty>,
     /// The most active attackers.
     actors: Vec<IncidentActor>,
     /// The number of attackers.
@@ -135,6 +146,33 @@ pub struct IncidentSummary {
     advice: String,
     /// The reasons why findings were escalated or joined as an attack chain.
     escalations: Vec<String>,
+}
+
+/// A host, address, account or key in an incident.
+#[derive(Serialize, ToSchema)]
+struct IncidentParty {
+    /// `attacker`, `victim`, `compromised`, `suspect` or `target`.
+    role: &'static str,
+    /// `host`, `address`, `domain`, `account` or `key`.
+    kind: &'static str,
+    /// The party's fullest name in the logs.
+    name: String,
+    /// The party's other names and addresses.
+    aliases: Vec<String>,
+    /// The IDs of up to eight findings that show its role.
+    findings: Vec<String>,
+}
+
+impl From<&Party> for IncidentParty {
+    fn from(party: &Party) -> Self {
+        Self {
+            role: party.role.name(),
+            kind: party.kind.name(),
+            name: party.name.to_string(),
+            aliases: to_strings(&party.aliases),
+            findings: to_strings(&party.findings),
+        }
+    }
 }
 
 /// An attacker in an incident.
@@ -162,6 +200,7 @@ impl From<&Incident> for IncidentSummary {
             count: incident.count,
             first_seen: incident.first_seen.into(),
             last_seen: incident.last_seen.into(),
+            parties: incident.parties.iter().map(Into::into).collect(),
             actors: actors
                 .map(|(name, count)| IncidentActor { name: name.to_string(), count: *count })
                 .collect(),

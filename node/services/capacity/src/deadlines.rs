@@ -137,6 +137,7 @@ fn alert(incident: &IncidentRecord, deadline: Deadline, since: Timestamp) -> Ale
         ],
         advice,
         event: WebhookEvent { kind: "response_target.at_risk".into(), data },
+        incident: Some(*id),
     }
 }
 

@@ -127,6 +127,7 @@ impl Prospect {
                 ("Recommended action", advice.into()),
             ],
             event: WebhookEvent { kind: "forecast.critical".into(), data },
+            incident: None,
         }
     }
 }

@@ -170,7 +170,8 @@ impl RunningState {
             DataRequest::Logons { site, logons } => local.identity.serve(site, &logons),
             DataRequest::CompareFilings(digests) => self.filings.compare(&digests),
             DataRequest::StoreFilings(filings) => self.filings.merge(filings).await,
-            DataRequest::Filings { after } => self.filings.page(after),
+            DataRequest::Filings { after } => self.filings.legacy_page(after),
+            DataRequest::FullFilings { after } => DataResponse::Filings(self.filings.page(after)),
             DataRequest::Ledger { source } => self.ledger_summary(source).await,
             DataRequest::Part { source, durability } => {
                 let sources = vec![(source, payload.len() as u32)];
@@ -247,6 +248,7 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
             Principal::Operator { .. } => Err("only nodes may send this request".into()),
         },
         DataRequest::Filings { .. }
+        | DataRequest::FullFilings { .. }
         | DataRequest::HourHeads { .. }
         | DataRequest::Hours(_)
         | DataRequest::Forecasts(_)

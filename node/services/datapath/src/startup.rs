@@ -11,7 +11,7 @@ use crate::limits::{
 use crate::owner::engine::{Engine, EngineDeps};
 use crate::owner::identity::IdentitySite;
 use crate::owner::site_owner::SiteOwner;
-use crate::receiver::accounting::IngestStats;
+use crate::receiver::accounting::{IngestStats, SourceLimits};
 use crate::receiver::ingest::{Ingest, Previews};
 use crate::recovery::checkpoint_replication::CheckpointReplicator;
 use crate::recovery::checkpoints::CheckpointStore;
@@ -44,6 +44,7 @@ pub(crate) async fn start(
     mut deps: DataPathDeps,
     stats: Arc<IngestStats>,
 ) -> Result<(RunningState, Node), Error> {
+    stats.limit_sources(SourceLimits::new(deps.pipeline.memory));
     let forecaster = Inbox::new();
     let hours = HourlyCounts::new(&deps.store, &deps.transport, &deps.view, deps.pipeline.threads);
     deps.pipeline.forecasts =

@@ -5,13 +5,16 @@
 
 use crate::limits::{CLIENT_TIMEOUT, MAX_RECORDS_PER_MESSAGE};
 use crate::message::ListFormat;
-use crate::{IncidentRequest, IncidentResponse, IncidentService, Outcome, RiskQuery};
+use crate::{
+    IncidentRequest, IncidentResponse, IncidentService, Outcome, RiskQuery, SettledKey,
+    SettledPage, SettledSearch,
+};
 use cluster::rpc;
 use cluster::transport::Transport;
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Severity, Text};
 use incidents::risk::EntityRisk;
-use incidents::{Action, HistoryItem, IncidentId, IncidentList};
+use incidents::{Action, HistoryItem, IncidentId, IncidentList, IncidentRecord};
 
 /// The attempts to fetch a list. One fails if the node replaces the list between two chunks.
 const MAX_ATTEMPTS: usize = 5;
@@ -30,11 +33,14 @@ impl IncidentClient<'_> {
 
     /// Returns all incidents, or `None` if their version is still `known`.
     pub async fn list(self, known: Option<u64>) -> Result<Option<IncidentList>, rpc::Error> {
-        match self.list_as(ListFormat::Annotated, known).await {
-            // An older node knows only the list without annotations.
-            Err(rpc::Error::Unsupported(_)) => self.list_as(ListFormat::Plain, known).await,
-            result => result,
+        // An older node knows only the earlier formats.
+        for format in [ListFormat::Full, ListFormat::Annotated] {
+            match self.list_as(format, known).await {
+                Err(rpc::Error::Unsupported(_)) => {}
+                result => return result,
+            }
         }
+        self.list_as(ListFormat::Plain, known).await
     }
 
     /// Downloads the list in chunks, and starts over if the node replaces it in between.
@@ -84,6 +90,43 @@ impl IncidentClient<'_> {
                 IncidentResponse::Refused(error) => return Ok(Err(error)),
                 other => return Err(rpc::Error::unexpected(&other)),
             }
+        }
+    }
+
+    /// Returns the summaries in the response to `request`. An older node has settled nothing.
+    async fn summaries(self, request: IncidentRequest) -> Result<Vec<IncidentRecord>, rpc::Error> {
+        match self.call(request).await {
+            Ok(IncidentResponse::Chunk { bytes, .. }) => {
+                ListFormat::Full.decode(&bytes).map_err(rpc::Error::malformed)
+            }
+            Ok(other) => Err(rpc::Error::unexpected(&other)),
+            Err(rpc::Error::Unsupported(_)) => Ok(Vec::new()),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Returns all settled incidents, in the order of their IDs.
+    pub async fn settled_list(self) -> Result<Vec<IncidentRecord>, rpc::Error> {
+        let mut all = Vec::<IncidentRecord>::new();
+        loop {
+            let after = all.last().map(|incident| incident.id);
+            match self.summaries(IncidentRequest::SettledList { after }).await? {
+                page if page.is_empty() => return Ok(all),
+                page => all.extend(page),
+            }
+        }
+    }
+
+    pub async fn settled(self, key: SettledKey) -> Result<Option<IncidentRecord>, rpc::Error> {
+        Ok(self.summaries(IncidentRequest::SettledSummary(key)).await?.pop())
+    }
+
+    pub async fn search_settled(self, search: SettledSearch) -> Result<SettledPage, rpc::Error> {
+        match self.call(IncidentRequest::SearchSettled(search)).await {
+            Ok(IncidentResponse::SettledPage(page)) => Ok(page),
+            Ok(other) => Err(rpc::Error::unexpected(&other)),
+            Err(rpc::Error::Unsupported(_)) => Ok(SettledPage::default()),
+            Err(error) => Err(error),
         }
     }
 

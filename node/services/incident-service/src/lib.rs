@@ -9,10 +9,13 @@ pub mod local;
 mod message;
 mod replica;
 mod service;
-
+mod settled;
 pub use limits::MAX_RANKED_ENTITIES;
-pub use message::{IncidentRequest, IncidentResponse, Outcome, RiskQuery};
+pub use message::{
+    IncidentRequest, IncidentResponse, Outcome, RiskQuery, SettledKey, SettledPage, SettledSearch,
+};
 pub use service::{IncidentDeps, IncidentProgress, IncidentService};
+pub use settled::{SETTLED_FILE, SettledStore};
 
 #[cfg(test)]
 testkit::install_content!();

@@ -11,15 +11,15 @@ pub const REPAIR_INTERVAL: Duration = Duration::from_secs(3);
 /// The interval at which unchanged replicas are compared, and obsolete records are looked for.
 pub const SWEEP_INTERVAL: Duration = Duration::from_secs(300);
 
-/// Grouping may use one part in this many of a core, in the background and for readers.
-pub const FILING_BUDGET_DIVISOR: u32 = 40;
-pub const READING_BUDGET_DIVISOR: u32 = 10;
+/// The pause after an update of the incidents is this many times its cost, up to [`MAX_PAUSE`].
+pub const PAUSE_FACTOR: u32 = 10;
+pub const MAX_PAUSE: Duration = Duration::from_secs(2);
 
-/// Grouping that is faster than this is repeated for every reader, who then sees all changes.
+/// An update that is faster than this is repeated for every reader, who then sees all changes.
 pub const NEGLIGIBLE_COST: Duration = Duration::from_millis(100);
 
-/// Grouping of up to this many findings counts as negligible however long it took. If it was slow,
-/// the cause was a busy processor or disk, which is no reason to withhold new incidents.
+/// With up to this many findings, an update counts as negligible however long it took. If it was
+/// slow, the cause was a busy processor, which is no reason to withhold new incidents.
 pub const NEGLIGIBLE_FINDINGS: usize = 1_000;
 
 /// The largest records have 5 KB, and a frame has 4 MiB.
@@ -32,6 +32,9 @@ pub const LIST_CHUNK_BYTES: usize = 2 << 20;
 pub const CLIENT_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub const PEER_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// A notification waits only this long for a peer's part of an attack's steps.
+pub const STEPS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Concurrent updates of findings share the disk's writes.
 pub const MAX_CONCURRENT_UPDATES: usize = 256;
@@ -47,3 +50,22 @@ pub const MAX_TIMELINE_FINDINGS: usize = 100_000;
 
 /// The steps in one response, of at most 2 KB each.
 pub const MAX_STEPS: usize = 1_000;
+
+/// The interval at which incidents are checked for the end of their quiet period, and at which the
+/// settled ones are compared with a peer's.
+pub const SETTLING_INTERVAL: Duration = Duration::from_secs(3);
+
+/// The longest quiet period while the replica of the findings is half full.
+pub const CROWDED_QUIET_SECS: f64 = 3_600.0;
+
+/// The findings that settle at once. Actions and updates wait meanwhile.
+pub const SETTLING_BATCH: usize = 2_000;
+
+/// The time for which a settled incident stays in the list, so that subscribers see it close, and
+/// the most findings that such incidents may have together.
+pub const RECENTLY_SETTLED_SECS: f64 = 3_600.0;
+pub const MAX_RECENTLY_SETTLED: usize = 50_000;
+
+/// The findings that one request of a search reads, and the size of a response with settled ones.
+pub const SEARCHED_PER_REQUEST: usize = 20_000;
+pub const SETTLED_PAGE_BYTES: usize = 1 << 20;

@@ -15,7 +15,7 @@ use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::timeline::Step;
 use domain::{Finding, FindingId, Label, Severity, Text, Timestamp, codec};
-use incidents::{Action, IncidentId, Record, Records, Snapshot};
+use incidents::{Action, Derivation, IncidentId, Record, Records};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use store::{Result, Store, StoreView};
@@ -90,14 +90,14 @@ pub(crate) fn save(store: &Store, records: &[Record]) -> Result<()> {
 }
 
 /// Files the store's new findings, and returns all incidents.
-pub fn snapshot(store: &Store, now: Timestamp) -> Result<Snapshot> {
+pub fn snapshot(store: &Store, now: Timestamp) -> Result<Derivation> {
     let view = store.view()?;
     let triage = LocalTriage::read(&view)?;
     let mut findings = Vec::new();
     view.for_each_finding(|finding| findings.push(triage.record(&finding)))?;
     let records: Records = view.incident_records::<Record>()?.into_iter().collect();
 
-    let mut snapshot = Snapshot::new(&findings, &view.filings()?, records, stamp(now));
+    let mut snapshot = Derivation::new(&findings, &view.filings()?, records, stamp(now));
     save(store, &snapshot.changes)?;
     // A record is obsolete if its finding or incident is missing. In a cluster, those may still be
     // in transit, but here `detect` has deleted them, so the record can go at once.
@@ -108,7 +108,7 @@ pub fn snapshot(store: &Store, now: Timestamp) -> Result<Snapshot> {
 }
 
 /// Returns a hash of the records and of every incident.
-fn list_version(snapshot: &Snapshot) -> u64 {
+fn list_version(snapshot: &Derivation) -> u64 {
     let mut version = snapshot.digest();
     for incident in snapshot.list.incidents.iter() {
         let encoded = codec::encode(1, incident).unwrap_or_default();

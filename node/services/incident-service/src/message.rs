@@ -4,10 +4,10 @@ use crate::limits::MAX_RANKED_ENTITIES;
 use cluster::rpc::{self, Message};
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Severity, Text, Timestamp, codec};
-use incidents::risk::EntityRisk;
+use incidents::risk::{EntityRisk, RiskIndex};
+use incidents::settled::{SettledFinding, SettledIncident};
 use incidents::{
     Action, AttachmentKind, CommentId, Effects, HistoryItem, IncidentId, IncidentRecord, Record,
-    Snapshot,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -61,6 +61,61 @@ pub enum IncidentRequest {
         title: String,
         severity: Severity,
     },
+    /// Like `AnnotatedList` and `AnnotatedChunk`, with the parties and the details too.
+    FullList {
+        known: Option<u64>,
+    },
+    FullChunk {
+        version: u64,
+        offset: u64,
+    },
+    /// Returns the summaries of the settled incidents that follow `after`, as a `Chunk`.
+    SettledList {
+        after: Option<IncidentId>,
+    },
+    /// Returns the summary of one settled incident as a `Chunk`, which is empty if there is none.
+    SettledSummary(SettledKey),
+    SearchSettled(SettledSearch),
+    /// Returns the digest of each day's settled incidents.
+    SettledDays,
+    /// Returns the settled incidents of a day that follow `after`.
+    SettledHeads {
+        day: i64,
+        after: Option<IncidentId>,
+    },
+    /// Returns the first of these settled incidents, without the first `skip` findings.
+    FetchSettled {
+        ids: Vec<IncidentId>,
+        skip: u64,
+    },
+}
+
+/// A way to name a settled incident.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum SettledKey {
+    Incident(IncidentId),
+    Finding(FindingId),
+}
+
+/// Selects settled findings. A response covers only some, and says where to continue.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct SettledSearch {
+    /// Only the findings of this incident.
+    pub incident: Option<IncidentId>,
+    /// Only the incidents that have events from this time on.
+    pub since: Option<Timestamp>,
+    /// A search, and the time from which its periods count back.
+    pub query: Option<(String, Timestamp)>,
+    /// The incident at which to continue, and the number of its findings to skip.
+    pub from: Option<(IncidentId, u64)>,
+}
+
+/// Some results of a [`SettledSearch`].
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct SettledPage {
+    /// The matching findings, which are closed.
+    pub findings: Vec<SettledFinding>,
+    pub next: Option<(IncidentId, u64)>,
 }
 
 /// The layout of an encoded list of incidents.
@@ -68,7 +123,9 @@ pub enum IncidentRequest {
 pub(crate) enum ListFormat {
     /// Without annotations, as nodes and clients of release 0.2.0 expect.
     Plain,
+    /// Without parties and details, as those of release 0.3.0 expect.
     Annotated,
+    Full,
 }
 
 impl ListFormat {
@@ -76,6 +133,7 @@ impl ListFormat {
         match self {
             Self::Plain => IncidentRequest::List { known },
             Self::Annotated => IncidentRequest::AnnotatedList { known },
+            Self::Full => IncidentRequest::FullList { known },
         }
     }
 
@@ -83,6 +141,7 @@ impl ListFormat {
         match self {
             Self::Plain => IncidentRequest::Chunk { version, offset },
             Self::Annotated => IncidentRequest::AnnotatedChunk { version, offset },
+            Self::Full => IncidentRequest::FullChunk { version, offset },
         }
     }
 
@@ -90,8 +149,11 @@ impl ListFormat {
         let mut bytes = Vec::new();
         for incident in incidents {
             codec::append(incident, &mut bytes)?;
-            if self == Self::Annotated {
+            if self != Self::Plain {
                 codec::append(&incident.annotations, &mut bytes)?;
+            }
+            if self == Self::Full {
+                codec::append(&(&incident.summary.parties, &incident.details), &mut bytes)?;
             }
         }
         Ok(bytes)
@@ -103,7 +165,10 @@ impl ListFormat {
             let mut incident: IncidentRecord = codec::take(&mut bytes)?;
             match self {
                 Self::Plain => incident.annotations.chains = legacy_chains(&incident),
-                Self::Annotated => incident.annotations = codec::take(&mut bytes)?,
+                Self::Annotated | Self::Full => incident.annotations = codec::take(&mut bytes)?,
+            }
+            if self == Self::Full {
+                (incident.summary.parties, incident.details) = codec::take(&mut bytes)?;
             }
             incidents.push(incident);
         }
@@ -131,8 +196,7 @@ pub enum RiskQuery {
 }
 
 impl RiskQuery {
-    pub fn run(&self, snapshot: &Snapshot) -> Vec<EntityRisk> {
-        let index = &snapshot.assessment.risk;
+    pub fn run(&self, index: &RiskIndex) -> Vec<EntityRisk> {
         match *self {
             Self::Top { limit, at } => index.top(limit.min(MAX_RANKED_ENTITIES).into(), at),
             Self::Entity { ref name, is_account, has_history, at } => {
@@ -167,6 +231,15 @@ pub enum IncidentResponse {
     Timeline(Vec<Match>),
     Steps(Vec<Step>),
     Opened(IncidentId),
+    SettledPage(SettledPage),
+    SettledDays(Vec<(i64, u64)>),
+    /// The ID of each incident, its digest, and the time at which it settled.
+    SettledHeads(Vec<(IncidentId, u64, Timestamp)>),
+    /// Whole incidents, except that the last one has further findings if `is_cut`.
+    Settled {
+        incidents: Vec<SettledIncident>,
+        is_cut: bool,
+    },
 }
 
 /// What an action has changed.
@@ -216,14 +289,15 @@ binary_message!(IncidentRequest, IncidentResponse);
 mod tests {
     use super::*;
     use coordination::clock::Stamp;
-    use incidents::{Records, manual};
+    use incidents::{Derivation, Records, manual};
     use std::collections::BTreeMap;
 
     #[test]
     fn list_of_an_older_node_has_its_chains() {
         let stamp = Stamp::default();
         let finding = manual::finding("Intrusion", Severity::High, stamp.wall).unwrap();
-        let mut list = Snapshot::new(&[finding], &BTreeMap::new(), Records::default(), stamp).list;
+        let mut list =
+            Derivation::new(&[finding], &BTreeMap::new(), Records::default(), stamp).list;
         list.incidents[0].summary.escalations = vec![
             r#"Attack chain "Theft": Scan by "ws1": at noon."#.into(),
             r#"Seen on Attack chain "Forged": twice."#.into(),

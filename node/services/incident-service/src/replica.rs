@@ -8,8 +8,10 @@ use crate::limits::MAX_RECORDS_PER_MESSAGE;
 use crate::local::save;
 use actors::ports::ThreadMode;
 use cluster::rpc;
+use coordination::change_feed::ChangeFeed;
 use domain::lock;
 use incidents::{Record, RecordKey, Records};
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard};
 use store::Store;
 use tokio::sync::watch;
@@ -21,6 +23,8 @@ const MAX_UNSENT: usize = 20 * MAX_RECORDS_PER_MESSAGE;
 /// A node's records, in memory and on disk.
 pub(crate) struct Replica {
     records: Mutex<Records>,
+    /// Locked only while `records` is.
+    feed: Mutex<ChangeFeed<RecordKey>>,
     unsent: Mutex<Vec<Record>>,
     /// Held across a change of both the disk and `records`, so that they stay equal.
     writing: tokio::sync::Mutex<()>,
@@ -34,6 +38,7 @@ impl Replica {
         let records = Mutex::new(store.view()?.incident_records::<Record>()?.into_iter().collect());
         Ok(Self {
             records,
+            feed: Mutex::default(),
             unsent: Mutex::default(),
             writing: tokio::sync::Mutex::default(),
             store,
@@ -44,6 +49,32 @@ impl Replica {
 
     pub(crate) fn read(&self) -> MutexGuard<'_, Records> {
         lock(&self.records)
+    }
+
+    /// Returns the records that have changed since the last call or that are among `further`, with
+    /// `None` for those that are gone. Also returns the digest of all records.
+    pub(crate) fn take_changes(
+        &self,
+        mut further: BTreeSet<RecordKey>,
+    ) -> (Vec<(RecordKey, Option<Record>)>, u64) {
+        let records = self.read();
+        further.extend(lock(&self.feed).take(records.iter().map(|(key, _)| *key)));
+        let changes = further.into_iter().map(|key| (key, records.get(key).cloned()));
+        (changes.collect(), records.digest())
+    }
+
+    /// Replaces the records of `removed` with `added`, in memory.
+    fn change(&self, removed: &[RecordKey], added: Vec<Record>) {
+        let mut records = self.read();
+        let mut feed = lock(&self.feed);
+        for key in removed {
+            records.remove(*key);
+            feed.note(*key);
+        }
+        for record in &added {
+            feed.note(record.key());
+        }
+        records.merge(added);
     }
 
     /// Waits until a write has failed, and returns the cause.
@@ -76,7 +107,7 @@ impl Replica {
         if !changes.is_empty() {
             let stored = changes.clone();
             self.on_disk(move |store| save(store, &stored)).await?;
-            self.read().merge(changes.iter().cloned());
+            self.change(&[], changes.clone());
         }
         Ok(changes)
     }
@@ -97,9 +128,7 @@ impl Replica {
 
     pub(crate) async fn remove(&self, keys: Vec<RecordKey>) -> Result<(), rpc::Error> {
         let _writing = self.writing.lock().await;
-        for key in &keys {
-            self.read().remove(*key);
-        }
+        self.change(&keys, Vec::new());
         self.on_disk(move |store| store.remove_incident_records(&keys)).await
     }
 
@@ -114,12 +143,8 @@ impl Replica {
         let stored = masked.clone();
         self.on_disk(move |store| save(store, &stored)).await?;
 
-        let mut records = self.read();
         // The stamp is unchanged, so a merge alone would keep the old text.
-        for record in &masked {
-            records.remove(record.key());
-        }
-        records.merge(masked);
+        self.change(&Vec::from_iter(masked.iter().map(Record::key)), masked);
         Ok(count)
     }
 

@@ -4,44 +4,46 @@
 //! ID stores what it files, so each side of a partition has one such node. A person's action stores
 //! it too. The records merge, so it does no harm if several nodes file at once.
 //!
-//! To *file* a finding is to assign it to an incident. A *snapshot* is the result of grouping all
-//! findings, and its `changes` are the records from that grouping that are not stored yet.
+//! To *file* a finding is to assign it to an incident. A *snapshot* is the state of all incidents.
 //!
 //! *Records* are the replicated facts about incidents, such as their findings, comments and
 //! history.
 
+mod adoption;
 mod matches;
 mod progress;
 mod replication;
 mod responses;
-
+mod settled_reads;
+mod settling;
+mod snapshots;
 pub use progress::IncidentProgress;
 
 use crate::limits::{
-    FILING_BUDGET_DIVISOR, LIST_CHUNK_BYTES, MAX_CONCURRENT_UPDATES, MAX_RECORDS_PER_MESSAGE,
-    NEGLIGIBLE_COST, NEGLIGIBLE_FINDINGS, READING_BUDGET_DIVISOR, TICK, TIMELINE_PAGE_BYTES,
+    LIST_CHUNK_BYTES, MAX_CONCURRENT_UPDATES, MAX_RECORDS_PER_MESSAGE, TICK, TIMELINE_PAGE_BYTES,
 };
 use crate::message::ListFormat;
 use crate::replica::Replica;
-use crate::{IncidentRequest, IncidentResponse, Outcome, local};
+use crate::settled::SettledStore;
+use crate::{IncidentRequest, IncidentResponse, Outcome, RiskQuery, local};
 use actors::detection::provider::ValueProvider;
 use actors::ports::{Clock, ThreadMode};
 use actors::service::{Service, observe_state};
 use actors::supervise::Fatal;
-use cluster::replication::Replication;
+use cluster::replication::{Replication, SettledFindings};
 use cluster::topology::ClusterView;
 use cluster::transport::{Caller, Permission, Principal, Resource, Transport};
 use cluster::{BoxFuture, rpc};
-use coordination::control_log::BACKGROUND_SEVERITY_FLAG;
 use coordination::control_log::features::Feature;
-use domain::entropy::mix64;
-use domain::{Severity, Text, lock};
+use domain::{Severity, Text, Timestamp, lock};
 use futures_util::future::try_join_all;
-use incidents::grouping::BackgroundSeverity;
 use incidents::manual::{self, MAX_TITLE_CHARS};
-use incidents::{Action, IncidentId, Settings, Snapshot};
+use incidents::{
+    Action, HistoryItem, IncidentId, IncidentRecord, Record, Snapshot, TriageStatus, Update,
+};
 use responses::ResponseFeed;
-use rules::{Chains, RuleSet};
+use rules::RuleSet;
+use snapshots::{Latest, Tracked};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -61,14 +63,9 @@ pub struct IncidentDeps {
     pub clock: Arc<dyn Clock>,
     /// The rules, for their attack chains.
     pub rules: Arc<dyn ValueProvider<RuleSet>>,
-}
-
-/// The latest snapshot, with the time at which it was finished and the time that it took.
-#[derive(Default)]
-struct Latest {
-    snapshot: Option<Arc<Snapshot>>,
-    finished: Duration,
-    cost: Duration,
+    pub settled: Arc<SettledStore>,
+    /// An edge node settles nothing, because it may have yet to report the findings.
+    pub is_edge: bool,
 }
 
 struct EncodedList {
@@ -77,25 +74,23 @@ struct EncodedList {
     bytes: Vec<u8>,
 }
 
-/// Returns the cost that paces the next grouping, after one of `findings` took `elapsed`.
-fn grouping_cost(findings: usize, elapsed: Duration) -> Duration {
-    if findings <= NEGLIGIBLE_FINDINGS { elapsed.min(NEGLIGIBLE_COST) } else { elapsed }
-}
-
 /// The incidents of one node.
 pub struct IncidentService {
     deps: IncidentDeps,
-    replica: Replica,
+    replica: Arc<Replica>,
+    tracked: Arc<Mutex<Tracked>>,
     /// Held while a snapshot is built or an action is carried out.
     latest: tokio::sync::Mutex<Latest>,
-    /// The latest snapshot, unless an action has followed it. Histories are served from it while a
-    /// regrouping holds `latest`.
+    /// The latest snapshot and its cost, which can be read while an update holds `latest`.
     published: Mutex<Option<Arc<Snapshot>>>,
-    /// Like `published`, but kept after an action, for readers who need not see its effect.
-    fallback: Mutex<Option<Arc<Snapshot>>>,
-    /// The cost of the latest snapshot. Unlike that in `latest`, it can be read during a
-    /// regrouping, and is never reset.
     last_cost: Mutex<Duration>,
+    settled: Arc<SettledStore>,
+    /// The settled incidents that the list still shows, the latest first.
+    recent: Mutex<Vec<IncidentRecord>>,
+    /// The time from which quiet periods count at the earliest.
+    settling_since: OnceLock<Timestamp>,
+    /// The incidents that settled before this time have expired, and are not adopted again.
+    expired_before: Mutex<Timestamp>,
     applied_erasures: AtomicU64,
     encoded: Mutex<VecDeque<EncodedList>>,
     responses: OnceLock<ResponseFeed>,
@@ -105,12 +100,19 @@ impl IncidentService {
     /// Loads the stored records.
     pub fn open(deps: IncidentDeps) -> store::Result<Arc<Self>> {
         let replica = Replica::open(Arc::clone(&deps.store), deps.threads)?;
+        let settled = Arc::clone(&deps.settled);
+        deps.findings.set_settled(Arc::downgrade(&settled) as std::sync::Weak<dyn SettledFindings>);
+
         Ok(Arc::new(Self {
             deps,
-            replica,
+            settled,
+            recent: Mutex::default(),
+            settling_since: OnceLock::new(),
+            expired_before: Mutex::default(),
+            replica: Arc::new(replica),
+            tracked: Arc::default(),
             latest: tokio::sync::Mutex::default(),
             published: Mutex::default(),
-            fallback: Mutex::default(),
             last_cost: Mutex::default(),
             applied_erasures: AtomicU64::new(0),
             encoded: Mutex::default(),
@@ -139,6 +141,7 @@ impl IncidentService {
                     error = this.keep_filing() => error.to_string(),
                     error = replication::run(&this) => error.to_string(),
                     error = responses::run(&this) => error.to_string(),
+                    error = settling::run(&this) => error.to_string(),
                 };
                 Err(Fatal(error).into())
             })
@@ -146,14 +149,18 @@ impl IncidentService {
         .with_observer(observe_state(count))
     }
 
-    /// Applies the store's erasures to the comments, and returns the number that changed.
+    /// Applies the store's erasures to the comments and the settled incidents, and returns the
+    /// number that changed.
     pub async fn erase(&self) -> Result<usize, rpc::Error> {
         let digest = self.deps.store.erasures().digest();
-        let changed = self.replica.erase().await?;
+        let mut changed = self.replica.erase().await?;
+        if self.applied_erasures() != digest {
+            changed += self.on_disk(|settled, store| settled.erase(&store.erasures())).await?;
+            lock(&self.recent).clear();
+        }
         // Readers must not be served a snapshot from before.
         *self.latest.lock().await = Latest::default();
         *lock(&self.published) = None;
-        *lock(&self.fallback) = None;
         self.applied_erasures.store(digest, Ordering::Release);
         Ok(changed)
     }
@@ -179,11 +186,6 @@ impl IncidentService {
         !self.deps.view.lacks(Feature::Incidents)
     }
 
-    /// Returns whether histories may note escalations, which older members could not decode.
-    fn records_growth(&self) -> bool {
-        !self.deps.view.lacks(Feature::IncidentGrowth)
-    }
-
     /// Fails while some member's release lacks tags, pinned events and chosen severities.
     fn check_investigations(&self) -> Result<(), rpc::Error> {
         let feature = Feature::Investigations;
@@ -199,141 +201,16 @@ impl IncidentService {
         self.is_enabled() && view.live_peers().iter().all(|peer| peer.node > view.node_id())
     }
 
-    /// Files new findings even while nobody reads, since the filer stores the changes of each
-    /// snapshot. Returns only on an error.
+    /// Follows the findings even while nobody reads. Returns only on an error.
     async fn keep_filing(&self) -> rpc::Error {
         loop {
             tokio::time::sleep(TICK).await;
-            if self.is_filer()
+            if self.is_enabled()
                 && let Err(error) = self.background_snapshot().await
             {
                 return error;
             }
         }
-    }
-
-    /// Returns the incidents. With many findings they lag by ten times the cost of grouping.
-    pub async fn snapshot(&self) -> Result<Arc<Snapshot>, rpc::Error> {
-        self.snapshot_within(READING_BUDGET_DIVISOR, NEGLIGIBLE_COST).await
-    }
-
-    /// Like [`Self::snapshot`], for callers that poll. It lags by forty times the cost.
-    pub async fn background_snapshot(&self) -> Result<Arc<Snapshot>, rpc::Error> {
-        self.snapshot_within(FILING_BUDGET_DIVISOR, Duration::ZERO).await
-    }
-
-    /// Returns the time by which [`Self::background_snapshot`] may lag.
-    pub fn background_lag(&self) -> Duration {
-        *lock(&self.last_cost) * (FILING_BUDGET_DIVISOR + 1)
-    }
-
-    /// Like [`Self::background_snapshot`], but returns the previous snapshot instead of waiting for
-    /// a slow regrouping. There is none between the start or an erasure and the next regrouping.
-    pub async fn prompt_snapshot(&self) -> Option<Arc<Snapshot>> {
-        let is_cheap = *lock(&self.last_cost) <= NEGLIGIBLE_COST;
-        // Only the wait is limited, since cancelling a regrouping would waste its work.
-        if is_cheap && tokio::time::timeout(NEGLIGIBLE_COST, self.latest.lock()).await.is_ok() {
-            return self.background_snapshot().await.ok();
-        }
-        lock(&self.fallback).clone()
-    }
-
-    /// Returns a snapshot, and limits regrouping to about one part in `divisor` of the time: a
-    /// snapshot is reused for `divisor` times as long as it took to build. No limit applies if that
-    /// took at most `negligible`.
-    async fn snapshot_within(
-        &self,
-        divisor: u32,
-        negligible: Duration,
-    ) -> Result<Arc<Snapshot>, rpc::Error> {
-        let mut latest = self.latest.lock().await;
-        let is_free = latest.cost <= negligible;
-        let is_recent = self.deps.clock.now() < latest.finished + latest.cost * divisor;
-        match &latest.snapshot {
-            Some(snapshot) if is_recent && !is_free => Ok(Arc::clone(snapshot)),
-            _ => self.refresh(&mut latest).await,
-        }
-    }
-
-    /// Returns the version that an up-to-date snapshot has. It changes with the findings, their
-    /// filings, the attack chains and the incidents' records.
-    pub fn version(&self) -> u64 {
-        let inputs = self.findings_digest(&self.deps.rules.current().chains);
-        inputs ^ self.replica.read().digest()
-    }
-
-    /// Returns the cluster's setting for how severe background findings, such as failed guessing
-    /// from outside, appear to people.
-    fn background_severity(&self) -> BackgroundSeverity {
-        let flag = self.deps.view.flag(BACKGROUND_SEVERITY_FLAG);
-        flag.and_then(|value| value.parse().ok()).unwrap_or_default()
-    }
-
-    /// Returns a digest of the findings, their filings and the settings that grouping depends on.
-    fn findings_digest(&self, chains: &Chains) -> u64 {
-        let findings = &self.deps.findings;
-        let filings =
-            findings.filings().digests().iter().fold(0, |combined, digest| combined ^ digest);
-        // The shift keeps the flag clear of the severity's bits, so that they cannot cancel out.
-        let settings = chains.digest()
-            ^ self.background_severity() as u64
-            ^ (u64::from(self.records_growth()) << 8);
-        mix64(mix64(findings.digest()) ^ filings ^ settings)
-    }
-
-    /// Regroups the findings, unless the latest snapshot is still current.
-    async fn refresh(&self, latest: &mut Latest) -> Result<Arc<Snapshot>, rpc::Error> {
-        let IncidentDeps { findings, threads, clock, .. } = &self.deps;
-        let chains = Arc::clone(&self.deps.rules.current().chains);
-        let started = clock.now();
-        let inputs = self.findings_digest(&chains);
-        let is_filer = self.is_filer();
-
-        let version = inputs ^ self.replica.read().digest();
-        // A node that has become the filer since the snapshot must still store its changes.
-        let is_current = |snapshot: &&Arc<Snapshot>| {
-            snapshot.list.version == version && (snapshot.changes.is_empty() || !is_filer)
-        };
-        if let Some(snapshot) = latest.snapshot.as_ref().filter(is_current) {
-            return Ok(Arc::clone(snapshot));
-        }
-
-        let mut all_findings = Vec::new();
-        findings.for_each(|finding| all_findings.push(finding.clone())).await;
-        let count = all_findings.len();
-        let filings = findings.filings().all().clone();
-        let records = self.replica.read().clone();
-        let stamp = findings.preview_stamp().await;
-        // The records may have changed while the findings were read.
-        let version = inputs ^ records.digest();
-
-        let background_severity = self.background_severity();
-        let records_growth = self.records_growth();
-        let build = move || {
-            let settings = Settings { chains: &chains, background_severity, records_growth };
-            Snapshot::with_settings(&all_findings, &filings, settings, records, stamp)
-        };
-        let mut snapshot = threads.run_blocking(build).await.map_err(rpc::Error::rejected)?;
-
-        if !snapshot.changes.is_empty() {
-            findings.commit_stamp(stamp);
-        }
-
-        snapshot.list.version = version;
-        if is_filer {
-            self.replica.write(std::mem::take(&mut snapshot.changes)).await?;
-            // Storing the changes has altered the digest of the records.
-            snapshot.list.version = inputs ^ snapshot.digest();
-        }
-
-        let snapshot = Arc::new(snapshot);
-        let finished = clock.now();
-        let cost = grouping_cost(count, finished - started);
-        *latest = Latest { snapshot: Some(Arc::clone(&snapshot)), finished, cost };
-        *lock(&self.last_cost) = cost;
-        *lock(&self.published) = Some(Arc::clone(&snapshot));
-        *lock(&self.fallback) = Some(Arc::clone(&snapshot));
-        Ok(snapshot)
     }
 
     /// Carries out an action. It is on this node's disk when this returns.
@@ -353,19 +230,34 @@ impl IncidentService {
         }
 
         let mut latest = self.latest.lock().await;
-        let snapshot = self.refresh(&mut latest).await?;
+        let named = || std::iter::once(id).chain(action.other_incident());
+        let settled: Vec<IncidentId> =
+            named().filter_map(|id| self.settled.heads().leader(id)).collect();
+        for id in &settled {
+            self.thaw(*id).await?;
+        }
+
+        // The plan builds on the snapshot's filing, so that is stored on any node.
+        let snapshot = self.update(&mut latest, true).await?;
+        let leaders: Vec<IncidentId> =
+            named().filter_map(|id| Some(snapshot.list.resolve(id)?.id)).collect();
+        let selected = self.with_tracked(|tracked| tracked.tracker.select(leaders)).await?;
+
         let findings = &self.deps.findings;
         let stamp = findings.stamp().await;
-        let effects = match snapshot.plan(id, action, author, stamp) {
+        let mut effects = match selected.plan(id, action, author, stamp) {
             Ok(effects) => effects,
             Err(error) => return Ok(Err(error)),
         };
-
-        // The author's next read must show the action, so lift the limit on regrouping.
-        latest.finished = Duration::ZERO;
-        latest.cost = Duration::ZERO;
-        *lock(&self.published) = None;
-
+        // A thawed incident is open already, but would settle again without an entry by a person.
+        if let Action::Update(Update { status: Some(TriageStatus::Open), .. }) = action
+            && let Some(incident) = selected.list.resolve(id).filter(|_| !settled.is_empty())
+        {
+            let count = incident.findings().count() as u64;
+            effects.records.push(Record::reopening(incident.id, stamp, author, count));
+        }
+        // The author's next read must show the action.
+        latest.next_at = Duration::ZERO;
         let outcome = Outcome::of(&effects);
         // The records come first, so that the findings stay together if they are closed.
         self.replica.write(effects.records).await?;
@@ -374,6 +266,21 @@ impl IncidentService {
             try_join_all(updates).await.map_err(rpc::Error::outcome_unknown)?;
         }
         Ok(Ok(outcome))
+    }
+
+    /// Notes the number of the ticket that a notification channel has opened for an incident.
+    pub async fn note_ticket(
+        &self,
+        id: IncidentId,
+        channel: Text,
+        number: Text,
+    ) -> Result<(), rpc::Error> {
+        // Until all nodes can decode the entry, it is left to the ticket's next update.
+        if self.deps.view.lacks(Feature::Tickets) {
+            return Ok(());
+        }
+        let stamp = self.deps.findings.stamp().await;
+        self.replica.write(vec![Record::ticket(id, stamp, channel, number)]).await
     }
 
     /// Opens an incident by hand. Incidents consist of findings, so this adds one with the title.
@@ -390,7 +297,7 @@ impl IncidentService {
         let id = finding.id;
         self.deps.findings.merge(vec![finding]).await.map_err(rpc::Error::outcome_unknown)?;
 
-        let snapshot = self.refresh(&mut *self.latest.lock().await).await?;
+        let snapshot = self.update(&mut *self.latest.lock().await, self.is_filer()).await?;
         let incident = snapshot.list.of_finding(id).map(|incident| incident.id);
         incident.ok_or_else(|| rpc::Error::rejected("an erasure covers this title; choose another"))
     }
@@ -434,29 +341,49 @@ impl IncidentService {
     }
 
     /// Returns one page of an incident's history, after its first `offset` items.
-    async fn history(&self, id: IncidentId, offset: u64) -> Result<IncidentResponse, rpc::Error> {
-        let published =
-            lock(&self.published).clone().filter(|snapshot| snapshot.list.resolve(id).is_some());
-        let snapshot = match published {
-            // Do not wait for a regrouping that is in progress.
-            Some(snapshot) if self.latest.try_lock().is_err() => snapshot,
-            _ => self.snapshot().await?,
-        };
-
-        let Some(incident) = snapshot.list.resolve(id) else {
+    async fn history_page(
+        &self,
+        id: IncidentId,
+        offset: u64,
+    ) -> Result<IncidentResponse, rpc::Error> {
+        let Some(history) = self.history(id).await? else {
             return Ok(IncidentResponse::Refused(incidents::Error::UnknownIncident(id)));
         };
-        let rest = snapshot.history(incident.id).into_iter().skip(offset as usize);
+        let rest = history.into_iter().skip(offset as usize);
         Ok(IncidentResponse::History(rest.take(MAX_RECORDS_PER_MESSAGE).collect()))
+    }
+
+    /// Returns the history of the incident that `id` resolves to, if there is one.
+    pub async fn history(&self, id: IncidentId) -> Result<Option<Vec<HistoryItem>>, rpc::Error> {
+        if let Some(history) = self.settled_history(id).await? {
+            return Ok(Some(history));
+        }
+        let Some(leader) = self.snapshot().await?.list.resolve(id).map(|own| own.id) else {
+            return Ok(None);
+        };
+
+        let selected = self.with_tracked(move |own| own.tracker.select([leader])).await?;
+        // A merge may have followed the snapshot.
+        let leader = selected.list.resolve(leader).map_or(leader, |own| own.id);
+        Ok(Some(selected.history(leader)))
+    }
+
+    async fn risk(&self, query: RiskQuery) -> Result<IncidentResponse, rpc::Error> {
+        // Access gateways query risk so often that even cheap updates must be paced.
+        let snapshot = self.background_snapshot().await?;
+        let now = self.deps.clock.wall();
+        let run = move |tracked: &mut Tracked| match &query {
+            RiskQuery::Entity { name, .. } => query.run(&tracked.tracker.risk_index_for(name, now)),
+            RiskQuery::Top { .. } => query.run(&snapshot.assessment.risk),
+        };
+        self.with_tracked(run).await.map(IncidentResponse::Risk)
     }
 
     async fn read_store<T: Send + 'static>(
         &self,
         read: impl FnOnce(StoreView) -> store::Result<T> + Send + 'static,
     ) -> Result<T, rpc::Error> {
-        let store = Arc::clone(&self.deps.store);
-        let result = self.deps.threads.run_blocking(move || read(store.view()?)).await;
-        result.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)
+        self.on_disk(|_, store| read(store.view()?)).await
     }
 
     async fn respond(
@@ -480,18 +407,17 @@ impl IncidentService {
             IncidentRequest::AnnotatedChunk { version, offset } => {
                 Ok(self.chunk(ListFormat::Annotated, version, offset))
             }
-            IncidentRequest::History { id, offset } => self.history(id, offset).await,
+            IncidentRequest::FullList { known } => self.list(ListFormat::Full, known).await,
+            IncidentRequest::FullChunk { version, offset } => {
+                Ok(self.chunk(ListFormat::Full, version, offset))
+            }
+            IncidentRequest::History { id, offset } => self.history_page(id, offset).await,
             IncidentRequest::Act { id, action, author } => {
                 let author = operator.or(author).unwrap_or_default();
                 let outcome = self.act(id, &action, &author).await?;
                 Ok(outcome.map_or_else(IncidentResponse::Refused, IncidentResponse::Acted))
             }
-            IncidentRequest::Risk(query) => {
-                // Access gateways query risk so often that even cheap regrouping must be limited.
-                let snapshot = self.snapshot_within(READING_BUDGET_DIVISOR, Duration::ZERO).await?;
-                let risks = self.deps.threads.run_blocking(move || query.run(&snapshot)).await;
-                risks.map(IncidentResponse::Risk).map_err(rpc::Error::rejected)
-            }
+            IncidentRequest::Risk(query) => self.risk(query).await,
             IncidentRequest::Timeline { findings, after, .. } => {
                 let read = move |view: StoreView| {
                     view.timeline_page(&findings, after, TIMELINE_PAGE_BYTES)
@@ -502,6 +428,12 @@ impl IncidentService {
                 let read = move |view: StoreView| local::steps(&view, &findings);
                 self.read_store(read).await.map(IncidentResponse::Steps)
             }
+            IncidentRequest::SettledList { .. }
+            | IncidentRequest::SettledSummary(_)
+            | IncidentRequest::SearchSettled(_)
+            | IncidentRequest::SettledDays
+            | IncidentRequest::SettledHeads { .. }
+            | IncidentRequest::FetchSettled { .. } => self.respond_about_settled(request).await,
             // Operators may not send any of the requests below.
             _ if operator.is_some() => {
                 Err(rpc::Error::rejected("only nodes may send this request"))
@@ -538,10 +470,18 @@ impl rpc::Service for IncidentService {
             | IncidentRequest::Chunk { .. }
             | IncidentRequest::AnnotatedList { .. }
             | IncidentRequest::AnnotatedChunk { .. }
+            | IncidentRequest::FullList { .. }
+            | IncidentRequest::FullChunk { .. }
             | IncidentRequest::History { .. }
             | IncidentRequest::Compare(_)
             | IncidentRequest::Store(_)
             | IncidentRequest::Steps(_)
+            | IncidentRequest::SettledList { .. }
+            | IncidentRequest::SettledSummary(_)
+            | IncidentRequest::SearchSettled(_)
+            | IncidentRequest::SettledDays
+            | IncidentRequest::SettledHeads { .. }
+            | IncidentRequest::FetchSettled { .. }
             | IncidentRequest::Risk(_) => Permission::Read,
         }
     }
@@ -578,14 +518,6 @@ impl rpc::Service for IncidentService {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn slow_grouping_delays_readers_only_with_many_findings() {
-        let stall = Duration::from_secs(2);
-
-        assert!(grouping_cost(3, stall) <= NEGLIGIBLE_COST);
-        assert_eq!(grouping_cost(100_000, stall), stall);
-    }
 
     #[test]
     fn every_page_of_a_timeline_is_audited() {

@@ -23,6 +23,7 @@ use cluster::tcp::PeerListener;
 use cluster::transport::BoxStream;
 use datapath::protocol::message::Durability;
 use datapath::receiver::accounting::RejectReason;
+use domain::MemoryBudget;
 use framing::SyslogFramer;
 use host::timezone::Timezone;
 use host::{files, web};
@@ -41,13 +42,16 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
-/// Connections per listener: the devices of a large site. Further ones wait.
-const MAX_CONNECTIONS: usize = 4_096;
+/// Connections per listener with the default memory budget, and with any. Further ones wait.
+const DEFAULT_CONNECTIONS: usize = 24_000;
+const MIN_CONNECTIONS: usize = 4_096;
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The read size. With the queue length below, at most 16 MiB is buffered.
 const CHUNK_BYTES: usize = 64 << 10;
+/// The read size of a quiet connection, of which there are thousands.
+const QUIET_CHUNK_BYTES: usize = 2 << 10;
 const MAX_QUEUED_CHUNKS: usize = 256;
 
 const BATCH_BYTES: usize = 1 << 20;
@@ -154,18 +158,25 @@ struct SyslogCounters {
 pub struct SyslogIngest {
     pub gateway: Arc<Gateway>,
     pub listeners: Vec<SyslogConfig>,
+    pub memory: MemoryBudget,
 }
 
 impl SyslogIngest {
     /// Returns the supervisor of one actor per listener.
     pub fn service(self) -> Service {
         let names = member_names("source", self.listeners.iter().map(SyslogConfig::name));
+        let max_connections = self.memory.scale_up(DEFAULT_CONNECTIONS).max(MIN_CONNECTIONS);
         let mut sources = Vec::new();
         let mut counters = Vec::new();
 
         for (name, settings) in names.into_iter().zip(self.listeners) {
             let inbox = Inbox::new();
-            let listener = Arc::new(Listener::new(settings, Arc::clone(&self.gateway), &inbox));
+            let listener = Arc::new(Listener::new(
+                settings,
+                Arc::clone(&self.gateway),
+                &inbox,
+                max_connections,
+            ));
             counters.push(Arc::clone(&listener.counts));
             let source = SyslogSource { listener, connections: Arc::default() };
             sources.push(Service::actor(name, &inbox, move |_| source.clone()));
@@ -260,10 +271,16 @@ struct Listener {
     backlog: Mutex<Backlog>,
     mailbox: CreditedRef<SyslogMessage>,
     permits: Arc<Semaphore>,
+    max_connections: usize,
 }
 
 impl Listener {
-    fn new(settings: SyslogConfig, gateway: Arc<Gateway>, inbox: &Inbox<SyslogMessage>) -> Self {
+    fn new(
+        settings: SyslogConfig,
+        gateway: Arc<Gateway>,
+        inbox: &Inbox<SyslogMessage>,
+        max_connections: usize,
+    ) -> Self {
         let (queue, chunks) = mpsc::channel(MAX_QUEUED_CHUNKS);
         let position = IngestPosition::new("syslog");
         Self {
@@ -275,7 +292,8 @@ impl Listener {
             backlog: Mutex::new(Backlog { chunks, batch: None, position }),
             // One message is being handled, and the other covers whatever arrives meanwhile.
             mailbox: inbox.credited(2),
-            permits: Arc::new(Semaphore::new(MAX_CONNECTIONS)),
+            permits: Arc::new(Semaphore::new(max_connections)),
+            max_connections,
         }
     }
 
@@ -355,7 +373,8 @@ impl Listener {
     /// Waits for a free place and the next connection.
     async fn accept(&self, socket: &mut PeerListener) -> Option<(BoxStream, OwnedSemaphorePermit)> {
         if self.permits.available_permits() == 0 {
-            self.report(&format!("connection limit of {MAX_CONNECTIONS} reached"));
+            let limit = self.max_connections;
+            self.report(&format!("connection limit of {limit} reached; raise `memory_mb`"));
         }
         // The semaphore is never closed.
         let permit = Arc::clone(&self.permits).acquire_owned().await.ok()?;
@@ -391,11 +410,18 @@ impl Listener {
     /// Queues the messages of a connection until it ends or the node stops.
     async fn read(&self, mut stream: impl AsyncRead + AsyncWrite + Unpin, mut drain: DrainGuard) {
         let mut framing = SyslogFramer::default();
-        let mut chunk = vec![0; CHUNK_BYTES];
+        let mut chunk = vec![0; QUIET_CHUNK_BYTES];
 
         loop {
             match drain.unless_draining(stream.read(&mut chunk)).await {
-                Some(Ok(read @ 1..)) => self.enqueue_chunk(&mut framing, &chunk[..read]).await,
+                Some(Ok(read @ 1..)) => {
+                    self.enqueue_chunk(&mut framing, &chunk[..read]).await;
+                    let size =
+                        if read < QUIET_CHUNK_BYTES { QUIET_CHUNK_BYTES } else { CHUNK_BYTES };
+                    if size != chunk.len() {
+                        chunk = vec![0; size];
+                    }
+                }
                 // A reset ends the stream like a close; the data received is still analyzed.
                 Some(Ok(0) | Err(_)) => break,
                 None => {

@@ -102,6 +102,7 @@ impl Reminder {
             advice: self.advice,
             facts: self.facts,
             event: WebhookEvent { kind: self.event_type.into(), data: self.data },
+            incident: None,
         }
     }
 }

@@ -6,17 +6,17 @@
 
 mod status;
 mod table;
-
+mod wire;
 pub use status::{SourceList, SourceState, SourceStatus};
 
 use actors::ports::Clock;
 use cluster::BoxFuture;
 use cluster::control::MemberView;
 use cluster::member::ControlLogReader;
-use cluster::rpc::{self, Error, JsonMessage};
+use cluster::rpc::{self, Error};
 use cluster::topology::ClusterView;
 use cluster::transport::{Caller, Permission, Principal, Resource, Transport};
-use datapath::receiver::accounting::{ActivityReport, IngestStats, LogType};
+use datapath::receiver::accounting::{ActivityReport, IngestStats, LogType, SourceLimits};
 use domain::{Timestamp, lock};
 use formatting::time;
 use futures_util::future::join_all;
@@ -65,9 +65,6 @@ pub enum SourceResponse {
     NotOwner,
 }
 
-impl JsonMessage for SourceRequest {}
-impl JsonMessage for SourceResponse {}
-
 /// The dependencies of a [`SourceMonitor`].
 pub struct SourceMonitorDeps {
     pub transport: Arc<Transport>,
@@ -80,6 +77,7 @@ pub struct SourceMonitorDeps {
     pub path: PathBuf,
     /// The shortest pause after which a source can count as silent.
     pub min_silence: Duration,
+    pub limits: SourceLimits,
 }
 
 /// A node's copy of the table of sources, and the service that updates and serves it.
@@ -203,7 +201,7 @@ impl SourceMonitor {
             let mut table = lock(&self.table);
             let now = self.deps.clock.wall();
             let was_empty = table.sources.is_empty();
-            table.merge(&reports, now, self.min_secs());
+            table.merge(&reports, now, self.min_secs(), self.deps.limits);
             if was_empty && table.sources.is_empty() {
                 return Ok(());
             }
@@ -235,7 +233,7 @@ impl SourceMonitor {
         let (reports, missing) = self.gather().await?;
         let mut table = lock(&self.table).clone();
         let now = self.deps.clock.wall();
-        table.merge(&reports, now, self.min_secs());
+        table.merge(&reports, now, self.min_secs(), self.deps.limits);
 
         let sources = status::describe(&table, &reports, now, self.min_secs());
         let over_limit = table.over_limit.clone();
@@ -322,13 +320,14 @@ impl Reporter for SourceMonitor {
             let since = time(alert.outage.last_received);
             format!("source {source} has been silent since {since}; {}", alert.advice())
         };
-        let outages = self.outages();
+        let mut outages = self.outages();
+        outages.retain(|alert| !alert.outage.may_be_asleep);
         let more = outages.len().checked_sub(MAX_WARNINGS).filter(|more| *more > 0);
         let more = more.map(|more| format!("silent sources not listed here: {more}; see /sources"));
         let over_limit = lock(&self.table).over_limit.clone().into_iter().map(|sender| {
             format!(
-                "source {sender} has more files or hosts than can be watched for silence; divide \
-                 them among several API keys or listeners"
+                "source {sender} has more files or hosts than can be watched for silence; raise \
+                 `memory_mb`, or divide them among several API keys or listeners"
             )
         });
 

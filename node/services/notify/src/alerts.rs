@@ -73,6 +73,8 @@ pub struct Alert {
     pub advice: String,
     pub facts: Vec<(&'static str, String)>,
     pub event: WebhookEvent,
+    /// The incident of which it is a reminder, and whose ticket it updates.
+    pub incident: Option<incidents::IncidentId>,
 }
 
 /// The form in which a webhook receives an alert.

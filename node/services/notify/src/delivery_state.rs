@@ -107,6 +107,11 @@ pub fn victim_key(finding: FindingId, victim: &str) -> FindingId {
     FindingId(finding.0 ^ u128::from(hash_bytes(victim.as_bytes())))
 }
 
+/// Returns the key that records the severity and the closing of the ticket with this lead.
+pub const fn ticket_key(lead: FindingId) -> FindingId {
+    FindingId(lead.0 ^ 1)
+}
+
 /// The delivered state of one finding. Times are in milliseconds. The greater entry wins a merge.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeliveryEntry {

@@ -52,6 +52,7 @@ pub(crate) fn blank_incident(id: IncidentId, summary: Incident) -> IncidentRecor
         relevance: None,
         noise: Vec::new(),
         annotations: Annotations::default(),
+        details: incidents::Details::default(),
     }
 }
 
@@ -101,6 +102,7 @@ impl IncidentMessage {
             actor_count: 0,
             advice: String::new(),
             escalations: Vec::new(),
+            parties: Vec::new(),
         };
         let record = IncidentRecord {
             status: TriageStatus::Closed,

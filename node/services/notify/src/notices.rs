@@ -1,25 +1,29 @@
-//! Groups findings into notices for people: one message per incident, and another if it escalates.
+//! Decides on the notices for people: one message per incident, and another if it escalates.
 //!
-//! The delivery state remembers findings, not incidents, which are grouped anew on every scan. One
-//! finding of each announced incident is therefore flagged as its lead, and identifies it in later
-//! messages. A notice's marks are the entries to record once it is sent: one per finding, and one
-//! per victim, so that a further victim is recognized as news.
+//! The delivery state remembers findings, which outlast merges and changes of an incident's ID. One
+//! finding of each announced incident is flagged as its *lead*, and identifies its ticket. A
+//! notice's *marks* are the entries to record once it is sent: one per finding, one per victim, so
+//! that a further victim is recognized as news, and one for the ticket as a whole.
 
 use super::alerts::Alert;
-use super::delivery_state::{DeliveryEntry, DeliveryState, FindingState, victim_key};
+use super::delivery_state::{DeliveryEntry, DeliveryState, FindingState, ticket_key, victim_key};
 use super::limits::MAX_MESSAGES;
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
-use domain::Filings;
 use domain::entity::hash_bytes;
 use domain::mutants::{Mutant, is_live};
+use domain::party::by_role;
 use domain::{Finding, FindingId, Incident, Severity, Text};
-use formatting::{number, span, visible};
-use incidents::grouping::{Escalations, Extent, group_with};
+use formatting::{number, party_names, span, visible};
+use incidents::grouping::{Escalations, Extent};
+use incidents::{IncidentId, IncidentRecord, Snapshot};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The time after which people are reminded of an ongoing incident.
 const REMINDER_INTERVAL_MS: i64 = 24 * 3_600 * 1_000;
+
+/// The names of the facts that hold an attack's main steps.
+pub const STEP_FACTS: [&str; 6] = ["Step 1", "Step 2", "Step 3", "Step 4", "Step 5", "Step 6"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoticeReason {
@@ -48,9 +52,37 @@ pub struct IncidentNotice {
     pub alert: Option<Alert>,
     /// The region that sends this on its own, because it is cut off from the quorum.
     pub detached_region: Option<String>,
+    /// The attack's main steps in order of time, as printable text.
+    pub steps: Vec<String>,
+    /// The URL of the incident's page in the console.
+    pub link: Option<String>,
 }
 
 impl IncidentNotice {
+    /// Returns a first notice without marks.
+    pub const fn new(incident: Incident, lead: FindingId) -> Self {
+        Self {
+            reason: NoticeReason::New,
+            incident,
+            lead,
+            since: 0,
+            marks: Vec::new(),
+            alert: None,
+            detached_region: None,
+            steps: Vec::new(),
+            link: None,
+        }
+    }
+
+    /// Returns the incident that the notice is about, unless it is a summary or a test.
+    pub fn incident_id(&self) -> Option<IncidentId> {
+        match &self.alert {
+            _ if matches!(self.reason, NoticeReason::Overflow(_)) => None,
+            Some(alert) => alert.incident,
+            None => self.incident.id.parse().ok(),
+        }
+    }
+
     pub const fn incident_count(&self) -> usize {
         if let NoticeReason::Overflow(more) = self.reason { more } else { 1 }
     }
@@ -83,7 +115,11 @@ impl IncidentNotice {
 
     /// Returns the message ID, which is the same on retries.
     pub fn id(&self) -> String {
-        let text = format!("{:?} {:?} {}", self.reason, self.incident.severity, self.since);
+        let mut text = format!("{:?} {:?} {}", self.reason, self.incident.severity, self.since);
+        // The reminders of an incident share its lead.
+        if let Some(alert) = self.alert.as_ref().filter(|alert| alert.incident.is_some()) {
+            text += &alert.name;
+        }
         format!("{}-{:016x}", self.lead, hash_bytes(text.as_bytes()))
     }
 
@@ -117,19 +153,26 @@ impl IncidentNotice {
 
     pub fn facts(&self) -> Vec<(&'static str, String)> {
         let is_summary = matches!(self.reason, NoticeReason::Overflow(_));
-        match &self.alert {
+        let mut facts = match &self.alert {
             Some(alert) if is_summary => {
                 vec![("Details", format!("the {} page of the console", alert.kind.page()))]
             }
             Some(alert) => alert.facts.clone(),
             None if is_summary => vec![("Details", "watchfire findings list --open".into())],
             None => self.incident_facts(),
-        }
+        };
+        facts.extend(self.link.clone().map(|link| ("Link", link)));
+        facts
     }
 
     fn incident_facts(&self) -> Vec<(&'static str, String)> {
         let incident = &self.incident;
-        let mut facts = vec![("Type", incident.class.display_title().to_owned())];
+        let mut facts = Vec::from_iter(self.incident_id().map(|id| ("Incident", id.to_string())));
+        facts.push(("Type", incident.class.display_title().to_owned()));
+        for (role, parties) in by_role(&incident.parties) {
+            facts.push((role.heading(), party_names(parties)));
+        }
+        facts.extend(STEP_FACTS.into_iter().zip(self.steps.iter().cloned()));
         if !incident.techniques.is_empty() {
             facts.push(("ATT&CK", visible(&incident.technique_labels())));
         }
@@ -146,7 +189,8 @@ impl IncidentNotice {
                 "is cut off. Only its nodes have the details, and others may report this too.";
             facts.push(("Region", format!("{} {note}", visible(region))));
         }
-        facts.push(("Details", format!("watchfire findings show {:.12}", self.lead.to_string())));
+        let command = self.incident_id().map(|id| format!("watchfire incidents show {id}"));
+        facts.push(("Details", command.unwrap_or_else(|| "watchfire incidents list".into())));
         facts
     }
 }
@@ -201,48 +245,21 @@ impl TrackedFinding {
     }
 }
 
-/// Groups findings into notices. `all` must hold the open findings and the closed ones that lead an
-/// incident, with their severities after escalation.
+/// Returns the notices that the incidents need. `all` must hold the findings that are undelivered,
+/// covered or leads, with the severities that people are told.
 pub fn group(
     all: &BTreeMap<FindingId, TrackedFinding>,
     state: &DeliveryState,
-    filings: &Filings,
-    escalations: &Escalations,
+    snapshot: &Snapshot,
     now: i64,
 ) -> GroupedNotices {
-    let findings: Vec<_> =
-        all.values().map(|tracked| unescalated(&tracked.record, escalations)).collect();
-    let chains = escalations.chains_only();
-    let context = NoticeContext { state, filings, escalations, chains: &chains, now };
-
     let mut grouped = GroupedNotices::default();
-    for incident in group_with(&findings, filings, escalations) {
-        let found = incident.findings.iter().filter_map(|id| all.get(id));
-        let members: Vec<&TrackedFinding> = found.collect();
-        let since = members
-            .iter()
-            .filter_map(|member| member.delivered)
-            .map(|entry| entry.notified_at)
-            .max()
-            .unwrap_or_default();
-
-        if let Some(reason) = context.reason(&incident, &members) {
-            let lead = lead(&members);
-            let marks = members.iter().flat_map(|member| member.marks(now, now)).collect();
-            let notice = IncidentNotice {
-                reason,
-                incident,
-                lead,
-                since,
-                marks,
-                alert: None,
-                detached_region: None,
-            };
-            grouped.notices.push(notice);
-        } else {
-            // Keep the time of the last notice, from which the reminder is measured.
-            let new = members.iter().filter(|member| member.is_undelivered());
-            grouped.silent.extend(new.flat_map(|member| member.marks(now, since)));
+    for incident in &snapshot.list.incidents {
+        let members: Vec<&TrackedFinding> =
+            incident.findings().filter_map(|id| all.get(&id)).collect();
+        if !members.is_empty() {
+            let escalations = &snapshot.assessment.escalations;
+            Ticket { incident, members, state, escalations, now }.add_to(&mut grouped);
         }
     }
 
@@ -250,90 +267,115 @@ pub fn group(
     grouped
 }
 
-/// Returns a finding with its severity before escalation. Grouping applies the escalations, so it
-/// would otherwise raise the severity twice.
-fn unescalated(record: &ReplicatedFinding, escalations: &Escalations) -> Finding {
-    let finding = record.to_finding();
-    let severity =
-        escalations.get(record.id).map_or(finding.severity, |escalation| escalation.from);
-    Finding { severity, ..finding }
-}
-
-/// Returns the incident's lead finding: an existing lead, or else the lowest ID.
-fn lead(members: &[&TrackedFinding]) -> FindingId {
-    let lead = members.iter().min_by_key(|member| (!member.is_lead(), member.record.id));
-    lead.map_or(FindingId(0), |member| member.record.id)
-}
-
-/// The state from which follows whether an incident needs a notice.
-struct NoticeContext<'a> {
+/// An incident, with its delivery state in one channel.
+struct Ticket<'a> {
+    incident: &'a IncidentRecord,
+    /// The findings that matter to the channel. There is at least one.
+    members: Vec<&'a TrackedFinding>,
     state: &'a DeliveryState,
-    filings: &'a Filings,
     escalations: &'a Escalations,
-    /// The escalations, reduced to the attack chains.
-    chains: &'a Escalations,
     now: i64,
 }
 
-/// An incident as earlier notices have described it.
-struct NotifiedIncident {
-    severity: Severity,
-    findings: Vec<Finding>,
-}
+impl Ticket<'_> {
+    fn add_to(&self, grouped: &mut GroupedNotices) {
+        let entries = self.members.iter().filter_map(|member| member.delivered);
+        let since = entries.map(|entry| entry.notified_at).max().unwrap_or_default();
 
-impl NoticeContext<'_> {
-    /// Returns why people must be notified of an incident, or `None` if they know enough.
-    fn reason(&self, incident: &Incident, members: &[&TrackedFinding]) -> Option<NoticeReason> {
-        if members.iter().all(|member| member.record.status() == TriageStatus::Closed) {
-            let was_open = members
-                .iter()
-                .filter_map(|member| member.delivered)
-                .any(|entry| entry.state.is_lead() && !entry.state.is_closed());
-            return was_open.then_some(NoticeReason::Closed);
+        let due = self.due();
+        for &(reason, lead) in &due {
+            let notice = IncidentNotice::new(self.incident.summary.clone(), lead);
+            grouped.notices.push(IncidentNotice {
+                reason,
+                since,
+                marks: self.marks(lead),
+                ..notice
+            });
         }
-
-        let Some(notified) = self.notified_incident(members) else {
-            let has_news = members.iter().any(|member| member.is_undelivered());
-            return has_news.then_some(NoticeReason::New);
-        };
-        if incident.severity > notified.severity {
-            return Some(NoticeReason::Escalated(notified.severity));
+        if due.is_empty() {
+            // Keep the time of the last notice, from which the reminder is measured.
+            let new = self.members.iter().filter(|member| member.is_undelivered());
+            grouped.silent.extend(new.flat_map(|member| member.marks(self.now, since)));
         }
-
-        let known = Extent::of(&notified.findings);
-        let has_grown = members
-            .iter()
-            .filter(|member| member.is_undelivered())
-            .filter(|member| member.record.status() == TriageStatus::Open)
-            .any(|member| known.is_exceeded_by(&unescalated(&member.record, self.escalations)));
-        let is_overtaken = members.iter().any(|member| member.is_newly_overtaken());
-        let has_news = has_grown || is_overtaken || has_new_victim(members, self.state, self.now);
-        has_news.then_some(NoticeReason::New)
     }
 
-    /// Returns `None` if no earlier notice still covers any of the `members`.
-    fn notified_incident(&self, members: &[&TrackedFinding]) -> Option<NotifiedIncident> {
-        let mut severities = Vec::new();
-        let mut findings = Vec::new();
-        for TrackedFinding { record, delivered } in members {
-            // Closed findings belong to an earlier incident.
-            let Some(entry) = delivered.filter(|entry| is_covered(entry, self.now)) else {
-                continue;
-            };
-            let severity = entry.state.severity();
-            severities.push(severity);
-
-            // Rebuild the finding as it was notified, without the rise from an escalation.
-            let own = unescalated(record, self.escalations);
-            let is_escalated = self.escalations.get(record.id).is_some();
-            let own_severity = if is_escalated { severity.min(own.severity) } else { severity };
-            findings.push(Finding { severity: own_severity, ..own });
+    /// Returns the reason and the lead of each notice that is due.
+    fn due(&self) -> Vec<(NoticeReason, FindingId)> {
+        if self.incident.is_closed() {
+            // Incidents that were merged after their announcement have a ticket each.
+            let open = self.members.iter().filter(|member| self.leads_open_ticket(member));
+            return open.map(|member| (NoticeReason::Closed, member.record.id)).collect();
         }
 
-        // Several findings together can be more severe than each alone.
-        let groups = group_with(&findings, self.filings, self.chains);
-        let severity = groups.iter().map(|group| group.severity).chain(severities).max()?;
-        Some(NotifiedIncident { severity, findings })
+        let lead = self.members.iter().min_by_key(|member| (!member.is_lead(), member.record.id));
+        self.reason().zip(lead.map(|member| member.record.id)).into_iter().collect()
+    }
+
+    fn leads_open_ticket(&self, member: &TrackedFinding) -> bool {
+        // A ticket of release 0.3.0 has no entry of its own.
+        let entry = self.state.get(ticket_key(member.record.id)).or(member.delivered);
+        member.is_lead() && entry.is_some_and(|entry| !entry.state.is_closed())
+    }
+
+    fn marks(&self, lead: FindingId) -> Vec<(FindingId, DeliveryEntry)> {
+        let now = self.now;
+        let state = FindingState::from_severity(self.incident.summary.severity);
+        let state = if self.incident.is_closed() { state.closed() } else { state };
+        let ticket = DeliveryEntry { at: now, notified_at: now, state, incident: None };
+
+        let findings = self.members.iter().flat_map(|member| member.marks(now, now));
+        findings.chain([(ticket_key(lead), ticket)]).collect()
+    }
+
+    /// Returns why people must be notified of an open incident, or `None` if they know enough.
+    fn reason(&self) -> Option<NoticeReason> {
+        let mut news = self.members.clone();
+        news.retain(|member| member.is_undelivered());
+        news.retain(|member| {
+            incidents::finding_status(member.record.triage()) != TriageStatus::Closed
+        });
+
+        let covered: Vec<Finding> =
+            self.members.iter().filter_map(|member| self.as_covered(member)).collect();
+        if covered.is_empty() {
+            return (!news.is_empty()).then_some(NoticeReason::New);
+        }
+
+        // Several findings together can be more severe than each alone. Only a ticket's own entry
+        // tells whether people know that.
+        let tickets =
+            self.members.iter().filter_map(|own| self.state.get(ticket_key(own.record.id)));
+        let told = tickets.map(|entry| entry.state.severity()).max();
+        let entries = self.members.iter().filter_map(|member| member.delivered);
+        let by_findings = entries.filter(|entry| is_covered(entry, self.now));
+        let before = told.or(by_findings.map(|entry| entry.state.severity()).max())?;
+        if self.incident.summary.severity > before && (told.is_some() || !news.is_empty()) {
+            return Some(NoticeReason::Escalated(before));
+        }
+
+        let known = Extent::of(&covered);
+        let has_grown = news
+            .iter()
+            .filter(|member| member.record.status() == TriageStatus::Open)
+            .any(|member| known.is_exceeded_by(&self.unescalated(&member.record)));
+        let is_overtaken = self.members.iter().any(|member| member.is_newly_overtaken());
+        let has_victim = has_new_victim(&self.members, self.state, self.now);
+        (has_grown || is_overtaken || has_victim).then_some(NoticeReason::New)
+    }
+
+    /// Returns a finding as an earlier notice has described it, if that notice still covers it.
+    fn as_covered(&self, member: &TrackedFinding) -> Option<Finding> {
+        let told = member.delivered.filter(|entry| is_covered(entry, self.now))?.state.severity();
+        let own = self.unescalated(&member.record);
+        let is_escalated = self.escalations.get(own.id).is_some();
+        Some(Finding { severity: if is_escalated { told.min(own.severity) } else { told }, ..own })
+    }
+
+    /// Returns a finding with its severity before escalation.
+    fn unescalated(&self, record: &ReplicatedFinding) -> Finding {
+        let finding = record.to_finding();
+        let escalation = self.escalations.get(record.id);
+        Finding { severity: escalation.map_or(finding.severity, |own| own.from), ..finding }
     }
 }
 
@@ -393,144 +435,4 @@ fn summarize(
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::tests::{closed, record, record_with_class};
-    use domain::FindingClass;
-
-    const DAY: i64 = 24 * 3_600 * 1_000;
-
-    /// Returns the reasons of the due notices and marks them as delivered.
-    fn deliver(tracked: &mut BTreeMap<FindingId, TrackedFinding>, now: i64) -> Vec<NoticeReason> {
-        let mut state = DeliveryState::default();
-        let delivered = tracked.values().filter(|finding| finding.delivered.is_some());
-        let findings = delivered.flat_map(|finding| finding.marks(now, now)).collect();
-        state.merge(&crate::delivery_state::DeliveryUpdate { findings, gone: None });
-
-        let grouped = group(tracked, &state, &Default::default(), &Default::default(), now);
-        for (id, mark) in
-            grouped.notices.iter().flat_map(IncidentNotice::delivered_entries).chain(grouped.silent)
-        {
-            tracked.entry(id).and_modify(|finding| finding.delivered = Some(mark));
-        }
-        grouped.notices.iter().map(|notice| notice.reason).collect()
-    }
-
-    #[test]
-    fn incident_notifies_once_and_again_on_escalation() {
-        let mut tracked = BTreeMap::new();
-        let add = |tracked: &mut BTreeMap<FindingId, TrackedFinding>, record: ReplicatedFinding| {
-            let delivered = tracked.get(&record.id).and_then(|finding| finding.delivered);
-            tracked.insert(record.id, TrackedFinding { record, delivered });
-        };
-        let scan = record_with_class("10.0.0.5", FindingClass::Scan, Severity::Medium);
-        add(&mut tracked, scan.clone());
-        assert_eq!(deliver(&mut tracked, DAY), [NoticeReason::New]);
-        assert_eq!(deliver(&mut tracked, DAY + 1), []);
-        // More findings on the same host belong to the same incident, until it escalates.
-        add(&mut tracked, record_with_class("10.0.0.5", FindingClass::Anomaly, Severity::Low));
-        assert_eq!(deliver(&mut tracked, DAY + 2), []);
-        add(
-            &mut tracked,
-            record_with_class("10.0.0.5", FindingClass::Exfiltration, Severity::High),
-        );
-        assert_eq!(deliver(&mut tracked, DAY + 3), [NoticeReason::Escalated(Severity::Medium)]);
-        assert_eq!(deliver(&mut tracked, DAY + 4), []);
-        // A new tactic is news even if the severity cannot rise further.
-        add(&mut tracked, record_with_class("10.0.0.5", FindingClass::Impact, Severity::High));
-        assert_eq!(deliver(&mut tracked, DAY + 4), [NoticeReason::New]);
-        // Another host is another incident.
-        add(&mut tracked, record("10.0.0.6", Severity::High));
-        assert_eq!(deliver(&mut tracked, DAY + 5), [NoticeReason::New]);
-        // An ongoing incident gets a reminder after a day, and one notice on closure.
-        add(&mut tracked, record_with_class("10.0.0.6", FindingClass::Impact, Severity::Low));
-        assert_eq!(deliver(&mut tracked, 3 * DAY), [NoticeReason::New]);
-        let lead =
-            group(&tracked, &Default::default(), &Default::default(), &Default::default(), 0)
-                .notices
-                .len();
-        assert_eq!(lead, 0);
-        for record in
-            tracked.values().map(|finding| closed(finding.record.clone())).collect::<Vec<_>>()
-        {
-            add(&mut tracked, record);
-        }
-        assert_eq!(
-            deliver(&mut tracked, 3 * DAY + 1),
-            [NoticeReason::Closed, NoticeReason::Closed]
-        );
-        assert_eq!(deliver(&mut tracked, 3 * DAY + 2), []);
-    }
-
-    #[test]
-    fn message_counts_only_against_equal_or_lower_priorities() {
-        use Severity::{Critical, High, Low, Medium};
-        let tracked: BTreeMap<FindingId, TrackedFinding> = [Critical, High, Medium, Low]
-            .into_iter()
-            .enumerate()
-            .map(|(host, severity)| record(&format!("10.0.0.{host}"), severity))
-            .map(|record| (record.id, TrackedFinding { record, delivered: None }))
-            .collect();
-        let grouped =
-            group(&tracked, &Default::default(), &Default::default(), &Default::default(), DAY);
-
-        for (used_up_by, expected) in
-            [(Medium, vec![Critical, High]), (High, vec![Critical]), (Critical, vec![])]
-        {
-            let selected = rate_limit(grouped.notices.clone(), &[used_up_by; MAX_MESSAGES]);
-            let severities: Vec<_> =
-                selected.iter().map(|notice| notice.incident.severity).collect();
-            assert_eq!(severities, expected, "{used_up_by:?}");
-        }
-    }
-
-    #[test]
-    fn alert_storm_is_summarized() {
-        let one = |n: u8| record(&format!("10.0.0.{n}"), Severity::High);
-        let mut tracked: BTreeMap<FindingId, TrackedFinding> = (0..50)
-            .map(one)
-            .map(|record| (record.id, TrackedFinding { record, delivered: None }))
-            .collect();
-        let grouped =
-            group(&tracked, &Default::default(), &Default::default(), &Default::default(), DAY);
-        assert_eq!(grouped.notices.len(), 50);
-        let selected = rate_limit(grouped.notices, &[]);
-        assert_eq!((selected.len(), selected[9].reason), (10, NoticeReason::Overflow(41)));
-        for (id, mark) in selected.iter().flat_map(IncidentNotice::delivered_entries) {
-            tracked.get_mut(&id).unwrap().delivered = Some(mark);
-        }
-        assert!(tracked.values().all(|finding| finding.delivered.is_some()));
-        assert!(
-            group(&tracked, &Default::default(), &Default::default(), &Default::default(), DAY + 1)
-                .notices
-                .is_empty()
-        );
-
-        // Closures are sent only for incidents that were named, a few at a time and after new ones.
-        for TrackedFinding { record, .. } in tracked.values_mut() {
-            *record = closed(record.clone());
-        }
-        let late = record("10.0.1.1", Severity::Medium);
-        tracked.insert(late.id, TrackedFinding { record: late, delivered: None });
-        let grouped =
-            group(&tracked, &Default::default(), &Default::default(), &Default::default(), DAY + 2);
-        assert_eq!(grouped.notices.len(), 9 + 1);
-        let reason = |capacity: usize| -> Vec<NoticeReason> {
-            rate_limit(grouped.notices.clone(), &[Severity::High].repeat(MAX_MESSAGES - capacity))
-                .iter()
-                .map(|notice| notice.reason)
-                .collect()
-        };
-        assert_eq!(
-            reason(10),
-            [
-                NoticeReason::New,
-                NoticeReason::Closed,
-                NoticeReason::Closed,
-                NoticeReason::Closed,
-                NoticeReason::Closed
-            ]
-        );
-        assert_eq!((reason(5), reason(0)), (vec![NoticeReason::New], vec![]));
-    }
-}
+mod tests;

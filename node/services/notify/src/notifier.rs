@@ -11,19 +11,20 @@ use super::channel::Channel;
 use super::channel::caep::SigningKey;
 use super::config::ChannelConfig;
 use super::deferrals::Deferrals;
-use super::delivery_state::{DeliveryState, DeliveryUpdate, incident_key, risk_key};
+use super::delivery_state::{DeliveryState, DeliveryUpdate, incident_key, risk_key, ticket_key};
 use super::limits::{MAX_CHANNELS, PAGE_SIZE, PEER_TIMEOUT, PRUNE_AFTER_MS, SCAN_INTERVAL};
 use super::mailbox::NotifierMessage;
 use super::message::{
     ChannelStatus, DeliveryLogEntry, DeliveryOutcome, NotifyRequest, NotifyResponse,
 };
+use super::notices::IncidentNotice;
 use super::progress::{ChannelProgress, ScanInputs};
 use crate::adapters::delivery_store::{DeliveryStore, Error};
 use actors::losses::Losses;
 use actors::mailbox::Inbox;
 use actors::ports::Clock;
 use cluster::member::{ControlLogReader, LocalNode};
-use cluster::replication::Replication;
+use cluster::replication::{ReplicatedFinding, Replication};
 use cluster::rpc;
 use cluster::topology::ClusterView;
 use cluster::transport::Transport;
@@ -50,6 +51,8 @@ pub struct NotifierDeps {
     /// Supplies escalations, noise and risk.
     pub incidents: Arc<IncidentService>,
     pub data: PathBuf,
+    /// The base URL of the console, for links to incidents.
+    pub console_url: Option<String>,
     /// Counts dropped notifications.
     pub losses: Losses,
     pub traces: Arc<FindingTraces>,
@@ -130,6 +133,11 @@ impl Notifier {
     /// Returns the incidents with their assessment. That only fails when the node is stopping.
     pub(super) async fn assessed(&self) -> Option<Arc<Snapshot>> {
         self.deps.incidents.background_snapshot().await.ok()
+    }
+
+    /// Returns the URL of the incident that a notice is about.
+    pub(super) fn link(&self, notice: &IncidentNotice) -> Option<String> {
+        Some(format!("{}/incidents/{}", self.deps.console_url.as_ref()?, notice.incident_id()?))
     }
 
     pub(super) async fn estimate_confidence(&self, changes: &mut [FindingUpdate]) {
@@ -294,7 +302,8 @@ impl Notifier {
 
         // Alerts and risk levels have entries too, under keys that look like finding IDs.
         let mut existing = BTreeSet::new();
-        self.deps.findings.for_each(|record| _ = existing.insert(record.id)).await;
+        let keep = |record: &ReplicatedFinding| existing.extend([record.id, ticket_key(record.id)]);
+        self.deps.findings.for_each(keep).await;
         existing.extend(self.alerts().iter().map(Alert::key));
         // The channel has yet to be told if one of these was deleted.
         existing.extend(state.open_incidents().into_iter().map(incident_key));
@@ -302,7 +311,7 @@ impl Notifier {
             let index = &snapshot.assessment.risk;
             let now = self.deps.clock.wall();
             existing.extend(index.scores(now).map(|(entity, _)| risk_key(entity)));
-            existing.extend(index.renamed().map(|(address, _)| risk_key(address)));
+            existing.extend(index.renamed().map(|(address, _)| risk_key(&address)));
 
             let list = &snapshot.list;
             existing.extend(list.incidents.iter().map(|incident| incident_key(incident.id)));

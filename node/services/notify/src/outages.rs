@@ -25,6 +25,9 @@ pub struct Outage {
     /// The node that received the source last, if it was unreachable.
     pub unreachable_node: Option<String>,
     pub end: Option<(Timestamp, OutageEnd)>,
+    /// Whether the source is a host that has not shown that it runs day and night.
+    #[serde(default)]
+    pub may_be_asleep: bool,
 }
 
 /// A source with its latest outage. The names are printable.
@@ -48,15 +51,22 @@ impl From<&SourceAlert> for Alert {
             advice: silence.advice(),
             facts: silence.facts(),
             event: silence.event(),
+            incident: None,
         }
     }
 }
 
 impl SourceAlert {
     /// Returns high if the source is a whole sender, because all hosts that it forwards for are
-    /// then silent too.
+    /// then silent too. A host that may be asleep stays below what people are notified of.
     fn severity(&self) -> Severity {
-        if self.source == self.sender { Severity::High } else { Severity::Medium }
+        if self.source == self.sender {
+            Severity::High
+        } else if self.outage.may_be_asleep {
+            Severity::Low
+        } else {
+            Severity::Medium
+        }
     }
 
     fn verb(&self) -> &'static str {

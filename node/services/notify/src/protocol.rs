@@ -180,6 +180,11 @@ pub trait HumanChannel: Sync {
     /// Returns the next payload or the outcome. It is called again after each response.
     fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep;
 
+    /// Returns the number of the incident's ticket, once the `responses` to a notice name it.
+    fn ticket(&self, _responses: &[ChannelResponse]) -> Option<String> {
+        None
+    }
+
     /// Returns whether a message raises an alert that stays active until its incident is closed.
     fn raises_alerts(&self) -> bool {
         false

@@ -8,7 +8,7 @@
 //! the cluster shares, and `DocumentOwner::prepare` runs before a new version is committed.
 
 use super::config::ChannelConfig;
-use super::delivery::incident_notices::as_notified;
+use super::delivery::incident_notices::NotifiedSeverities;
 use super::delivery_state::{DeliveryEntry, DeliveryUpdate};
 use super::limits::{MAX_CHANNELS, MAX_LOG_ENTRIES, PAGE_SIZE, TEST_TIMEOUT};
 use super::mailbox::NotifierMessage;
@@ -81,13 +81,13 @@ impl Notifier {
         }
 
         // People are told the escalated severity, which must not count as a change later.
-        let assessment = spec.target.is_human().then_some(&snapshot.assessment);
+        let severities = spec.target.is_human().then(|| NotifiedSeverities::new(&snapshot));
 
         let now = self.now();
         let mut findings = Vec::new();
         let matched = old.as_ref().map(|old| self.matcher(old));
         let visit = |record: &ReplicatedFinding| {
-            let notified = assessment.map(|assessment| as_notified(record, None, assessment));
+            let notified = severities.as_ref().map(|severities| severities.apply(record, None));
             let record = notified.as_deref().unwrap_or(record);
             // Findings that the old filter matches keep their state. The others are marked as
             // delivered, with 0 as the time of a message that was never sent.

@@ -4,7 +4,7 @@
 use super::change::{FindingUpdate, IncidentUpdate};
 use super::filter::ChannelFilter;
 use super::incident_message::{IncidentMessage, blank_incident};
-use super::notices::{IncidentNotice, NoticeReason};
+use super::notices::IncidentNotice;
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::SourceCount;
 use domain::entity::Entity;
@@ -90,15 +90,7 @@ pub fn notice_about(record: &ReplicatedFinding, title: String, advice: String) -
         actor_count: 0,
         advice,
         escalations: Vec::new(),
+        parties: Vec::new(),
     };
-    let reason = NoticeReason::New;
-    IncidentNotice {
-        reason,
-        incident,
-        lead,
-        since: 0,
-        marks: Vec::new(),
-        alert: None,
-        detached_region: None,
-    }
+    IncidentNotice::new(incident, lead)
 }

@@ -105,16 +105,12 @@ fn build_record(
 /// Returns a notice whose every string is hostile.
 pub fn hostile_notice() -> IncidentNotice {
     let record = hostile();
+    let records = incidents::Records::default();
+    let all = [record.clone()];
+    let derived = incidents::Derivation::new(&all, &BTreeMap::new(), records, Default::default());
     let known = BTreeMap::from([(record.id, TrackedFinding { record, delivered: None })]);
-    let mut notice = group(
-        &known,
-        &Default::default(),
-        &Default::default(),
-        &Default::default(),
-        1_000_000_000_000,
-    )
-    .notices
-    .remove(0);
+    let grouped = group(&known, &Default::default(), &derived.into_snapshot(), 1_000_000_000_000);
+    let mut notice = grouped.notices[0].clone();
     // Grouping shortens a long name, but the channels must be tested with all of its characters.
     notice.incident.title = format!("Brute force against account {HOSTILE}");
     notice.incident.advice += HOSTILE;
@@ -153,8 +149,11 @@ impl TestNode {
             threads: ThreadMode::Inline,
             clock: Arc::new(SystemClock::start()),
             rules: Arc::new(FixedValue(Arc::new(RuleSet::load_only(&[]).0))),
+            settled: Arc::new(incident_service::SettledStore::open(dir.path()).unwrap()),
+            is_edge: false,
         });
         let service = Notifier::new(NotifierDeps {
+            console_url: None,
             incidents: incidents.unwrap(),
             transport: Arc::clone(&running.transport),
             view: member.reader(),

@@ -13,6 +13,7 @@ use cluster::replication::ReplicatedFinding;
 use domain::{Example, Filing, FindingId, Timestamp};
 use erasure::{Erasures, Subject};
 use features::state::{StateEntry, StateKind, profile_keys};
+use incidents::settled::SettledIncident;
 use parsers::{Parser, Parsers};
 use search::{StoredRow, format_time};
 use serde::{Deserialize, Serialize};
@@ -33,6 +34,15 @@ pub fn subject(
     name: &str,
     observed: &BTreeSet<String>,
 ) -> std::result::Result<Subject, erasure::NameError> {
+    subject_within(name, observed, erasure::MAX_PROFILE_KEYS)
+}
+
+/// Like [`subject`], with at most `limit` keys.
+pub fn subject_within(
+    name: &str,
+    observed: &BTreeSet<String>,
+    limit: usize,
+) -> std::result::Result<Subject, erasure::NameError> {
     let name = name.trim();
     let parsers = Parsers::default();
     let products = products_with_profiles(&parsers);
@@ -49,7 +59,7 @@ pub fn subject(
     let common = spellings.iter().flat_map(|spelling| profile_keys(spelling, []));
     let by_product =
         spellings.iter().flat_map(|spelling| profile_keys(spelling, products.iter().copied()));
-    Ok(Subject::new(name)?.with_profiles(common.chain(by_product)))
+    Ok(Subject::new(name)?.with_profiles_up_to(common.chain(by_product), limit))
 }
 
 /// Returns the products at which an account can have a profile: those that log API calls or
@@ -236,7 +246,10 @@ impl NodeData {
         let filter = Arc::new(Erasures::only(subject));
         let mut preview = Preview::default();
         self.findings.for_each(|finding| preview.add(&filter, finding)).await;
-
+        let add_settled = |incident: SettledIncident| {
+            incident.findings.iter().for_each(|finding| preview.add(&filter, &finding.record));
+        };
+        self.incidents.for_each_settled(add_settled).await?;
         let archive = Arc::clone(&self.archive);
         let sample = platform::task::spawn_blocking(move || archive.sample(&filter)).await??;
         Ok(Preview { sampled: (sample.covered, sample.rows), ..preview })
@@ -257,7 +270,22 @@ impl NodeData {
             })
             .await;
 
-        for incident in &self.incidents.snapshot().await?.list.incidents {
+        let snapshot = self.incidents.snapshot().await?;
+        let mut settled = Vec::new();
+        let add_settled = |incident: SettledIncident| {
+            let known = ids.len();
+            for finding in &incident.findings {
+                if relation(&filter, &finding.record) != Relation::Unrelated {
+                    values.push(finding_json(&finding.clone().closed(incident.settled_at).record));
+                    ids.insert(finding.record.id);
+                }
+            }
+            settled.extend((ids.len() > known).then(|| incident.describe()).flatten());
+        };
+        self.incidents.for_each_settled(add_settled).await?;
+
+        let in_memory = snapshot.list.incidents.iter().filter(|own| !own.details.is_settled);
+        for incident in in_memory.chain(&settled) {
             let findings: Vec<FindingId> =
                 incident.findings().filter(|id| ids.contains(id)).collect();
             if !findings.is_empty() {

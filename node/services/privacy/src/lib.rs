@@ -11,7 +11,7 @@ pub mod pseudonyms;
 mod retention;
 mod service;
 
-pub use export::{Preview, subject};
+pub use export::{Preview, subject, subject_within};
 pub use node_data::NodeData;
 pub use retention::{InvalidRetention, RetentionConfig, RetentionRule};
 pub use service::{ErasureList, PrivacyRequest, PrivacyResponse, PrivacyService, PrivacyStatus};

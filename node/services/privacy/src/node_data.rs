@@ -6,6 +6,7 @@
 
 use crate::retention::RetentionConfig;
 use archive::Archive;
+use audit_log::adapters::log_file::AuditFile;
 use cluster::replication::{self, Replication};
 use domain::Timestamp;
 use encryption::NodeVault;
@@ -22,7 +23,8 @@ pub(crate) type Result<T> = std::result::Result<T, Box<dyn std::error::Error + S
 
 /// The checkpoint with the digest of the erasures that have left no trace in the databases.
 const PURGED: &str = "privacy/purged";
-const DATABASES: [&str; 2] = ["events.redb", replication::FILE_NAME];
+const DATABASES: [&str; 3] =
+    ["events.redb", replication::FILE_NAME, incident_service::SETTLED_FILE];
 
 /// Every place where a node holds personal data.
 #[derive(Clone)]
@@ -122,12 +124,16 @@ impl NodeData {
             self.retraining.retain_samples(|row| row.time >= limit).await?;
         }
 
-        let Self { findings, store, notifier, .. } = self.clone();
+        self.incidents.expire_settled(expiry(retention.background_days(), now)).await?;
+
+        let Self { findings, store, notifier, dir, .. } = self.clone();
         spawn_blocking(move || {
             if retention.deliveries_days.is_some() {
                 let limit = expiry(retention.deliveries_days, now);
                 notifier.edit_log(|entry| delivery_time(&entry.at) >= limit)?;
             }
+            AuditFile::in_dir(&dir).expire(expiry(retention.audit_days(), now))?;
+            store.expire_ledgers(now)?;
             expire_evidence(&store, &findings, retention, now)
         })
         .await?

@@ -6,6 +6,9 @@ use serde::{Deserialize, Serialize};
 
 const DEFAULT_DAYS: u32 = 30;
 
+/// More than a year, so that the upgrade that introduces settling deletes nothing.
+const DEFAULT_BACKGROUND_DAYS: u32 = 400;
+
 /// The `[retention]` section. Use the same values, from 1 to 3,660 days, on all nodes. A legal hold
 /// suspends them all.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
@@ -25,6 +28,13 @@ pub struct RetentionConfig {
     pub samples_days: Option<u32>,
     /// The days for entries of the delivery log. By default, only its size is limited.
     pub deliveries_days: Option<u32>,
+    /// The days after closing for background that has closed by itself, with its findings and their
+    /// events. Defaults to 400.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub background_days: Option<u32>,
+    /// The days for entries of the audit log in the node's files. Defaults to 3,660.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub audit_days: Option<u32>,
 }
 
 /// One row of the retention table.
@@ -51,15 +61,37 @@ impl RetentionConfig {
     }
 
     pub const fn periods(self) -> Retention {
-        let Self { findings_days, archive_days, labels_days, samples_days, deliveries_days } = self;
-        Retention { findings_days, archive_days, labels_days, samples_days, deliveries_days }
+        Retention {
+            findings_days: self.findings_days,
+            archive_days: self.archive_days,
+            labels_days: self.labels_days,
+            samples_days: self.samples_days,
+            deliveries_days: self.deliveries_days,
+            background_days: self.background_days,
+            audit_days: self.audit_days,
+        }
     }
 
     /// Replaces the periods that the cluster's policy sets.
     pub(crate) fn with_policy(self, policy: Retention) -> Self {
-        let Retention { findings_days, archive_days, labels_days, samples_days, deliveries_days } =
-            policy.or(self.periods());
-        Self { findings_days, archive_days, labels_days, samples_days, deliveries_days }
+        let periods = policy.or(self.periods());
+        Self {
+            findings_days: periods.findings_days,
+            archive_days: periods.archive_days,
+            labels_days: periods.labels_days,
+            samples_days: periods.samples_days,
+            deliveries_days: periods.deliveries_days,
+            background_days: periods.background_days,
+            audit_days: periods.audit_days,
+        }
+    }
+
+    pub(crate) fn background_days(self) -> Option<u32> {
+        self.background_days.or(Some(DEFAULT_BACKGROUND_DAYS))
+    }
+
+    pub(crate) fn audit_days(self) -> Option<u32> {
+        self.audit_days.or(Some(MAX_DAYS))
     }
 
     /// Describes for operators how long each kind of data is kept. The last argument of each rule
@@ -72,13 +104,14 @@ impl RetentionConfig {
         vec![
             rule("findings", findings, "closing", "open ones stay", true),
             rule("incidents", findings, "closing", "comments and history go with them", true),
+            rule("background", self.background_days(), "closing by itself", "kept on disk", true),
             rule("archive", archive, "arrival", "within `archive.max_gb`", true),
             rule("labels", self.labels_days, "labeling", "at least as long as the finding", true),
             rule("samples", self.samples_days, "the event", &samples, true),
             rule("profiles", None, "", "until more active entities displace them", true),
             rule("deliveries", self.deliveries_days, "sending", "at most 4 MB per node", true),
             rule("responses", None, "", "the latest 256 runs and 4,096 approvals", false),
-            rule("audit", None, "", "without limit, as a hash chain", false),
+            rule("audit", self.audit_days(), "the action", "as a hash chain", false),
         ]
     }
 }

@@ -12,6 +12,7 @@ use utoipa::ToSchema;
 pub enum PlaybookRequest {
     List,
     Show(String),
+    /// Proposes playbooks for a finding, or for the parties of an incident, by its ID.
     Propose(String),
     Plan(StartRunRequest),
     Replay(ReplayRequest),
@@ -375,6 +376,26 @@ pub struct PlaybookProposal {
     pub impact: u8,
     /// The actions that the playbook would take.
     pub plan: PlaybookPlan,
+    /// The ID of the finding with which to start the run.
+    #[serde(default)]
+    pub finding: String,
+    /// The values with which to start the run, which name the party.
+    #[serde(default)]
+    pub values: BTreeMap<String, String>,
+    /// The party of an incident on which the playbook would act.
+    #[serde(default)]
+    pub party: Option<ProposalParty>,
+}
+
+/// The party of an incident for which a playbook is proposed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ProposalParty {
+    /// The role, such as `attacker` or `victim`.
+    pub role: String,
+    /// The kind, such as `address` or `key`.
+    pub kind: String,
+    /// The party's fullest name in the logs.
+    pub name: String,
 }
 
 /// The actions that a playbook would take if every step succeeds.

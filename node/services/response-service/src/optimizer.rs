@@ -114,11 +114,11 @@ impl Optimizer {
     async fn choices(&self, record: &ReplicatedFinding, rankings: Vec<Ranking>) -> Choices {
         let severity = record.effective_severity();
         let mut choices = Choices::default();
-        for Ranking { active, ranked, hours } in rankings {
+        for Ranking { active, ranked, hours, .. } in rankings {
             // The rankings are sorted, so the rest are ineligible or not worth their cost either.
             let Some(odds) = ranked.odds.ok().filter(|odds| odds.value > 0.0) else { break };
             let has_room = choices.options.len() < MAX_OPTIONS;
-            if has_room && self.service.can_run(&active, record.id).await {
+            if has_room && self.service.can_run(&active, record).await {
                 let value = odds.value * weight(severity);
                 choices.options.push(ResponseOption { value, hours });
                 choices.responses.push(QueuedResponse {

@@ -28,6 +28,8 @@ pub(super) struct Ranking {
     pub ranked: RankedPlaybook,
     /// The analyst hours that a run needs.
     pub hours: f64,
+    /// Whether a person may choose it, which needs no estimate.
+    pub is_offered: bool,
 }
 
 pub(super) enum SelectorMessage {
@@ -102,17 +104,20 @@ impl Selector {
         let now = self.service.deps.clock.wall();
         let candidates: Vec<_> =
             playbooks.iter().map(|active| Candidate::new(&active.playbook, now)).collect();
-        let ranking = |ranked: RankedPlaybook| {
+        let ranking = |case: &ResponseCase, ranked: RankedPlaybook| {
             let index =
                 candidates.iter().position(|candidate| candidate.playbook == ranked.playbook)?;
             let active = playbooks[index].clone();
             let hours = candidates[index].claims.hours;
-            Some(Ranking { active, ranked, hours })
+            Some(Ranking { active, ranked, hours, is_offered: candidates[index].is_offered(case) })
         };
 
         self.status.rankings += cases.len() as u64;
-        let ranked = cases.iter().map(|case| rank(case, &candidates, &self.experience, now));
-        ranked.map(|of_case| of_case.into_iter().filter_map(ranking).collect()).collect()
+        let rank_for = |case| {
+            let ranked = rank(case, &candidates, &self.experience, now);
+            ranked.into_iter().filter_map(|ranked| ranking(case, ranked)).collect()
+        };
+        cases.iter().map(rank_for).collect()
     }
 }
 

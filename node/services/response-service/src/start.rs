@@ -8,7 +8,7 @@ use super::automatic::AUTOMATIC_INITIATOR;
 use super::cache::ActivePlaybook;
 use super::message::StartRunRequest;
 use super::stored::{Error, RunMetadata, StoredRun};
-use super::variables::finding_variables;
+use super::variables::{PARTY_VARIABLES, finding_variables};
 use actors::losses::Loss;
 use cluster::replication::ReplicatedFinding;
 use cluster::rpc;
@@ -118,6 +118,7 @@ impl ResponseService {
             None => None,
         };
 
+        let party = PARTY_VARIABLES.iter().find_map(|name| request.values.get(*name)).cloned();
         let mut request = request.clone();
         if let Some(record) = &record {
             let values = self.with_principal(request.values, &active.playbook, record).await;
@@ -125,10 +126,8 @@ impl ResponseService {
         }
 
         let run = self.new_run(&active.playbook, &playbooks, record.as_ref(), &request)?;
-        let entity = match &record {
-            Some(record) => record.entity.to_string(),
-            None => request.values.get("__address__").cloned().unwrap_or_default(),
-        };
+        let entity =
+            party.or_else(|| Some(record.as_ref()?.entity.to_string())).unwrap_or_default();
         let metadata = RunMetadata {
             finding: record.as_ref().map(|record| record.id),
             entity,

@@ -1,7 +1,9 @@
-//! The values that a finding and its incident offer to a playbook's external variables.
+//! The values that a finding, its incident and the parties offer to a playbook's variables.
 
 use cluster::replication::ReplicatedFinding;
+use domain::Party;
 use domain::entity::Entity;
+use domain::party::{PartyKind, Role};
 use incidents::IncidentRecord;
 use response::document::Playbook;
 use std::collections::BTreeMap;
@@ -10,16 +12,52 @@ use std::net::IpAddr;
 /// A finding supplies at most one of these.
 const ENTITY_VARIABLES: [&str; 4] = ["__address__", "__host__", "__account__", "__target__"];
 
-/// Returns whether a playbook can act on the kind of entity that a finding is about.
-pub(super) fn accepts_entity(playbook: &Playbook, record: &ReplicatedFinding) -> bool {
-    let supplied = finding_variables(record);
+/// The variables that name what a playbook acts on.
+pub(super) const PARTY_VARIABLES: [&str; 6] =
+    ["__address__", "__host__", "__principal__", "__account__", "__key__", "__target__"];
+
+/// Returns the variables for a party without which a playbook cannot start.
+pub(super) fn required_party_variables(playbook: &Playbook) -> Vec<&'static str> {
     let is_required = |name: &&str| {
         let declared = playbook.playbook_variables.get(*name);
         declared.is_some_and(|variable| variable.external && variable.value.is_none())
     };
+    PARTY_VARIABLES.into_iter().filter(is_required).collect()
+}
+
+/// Returns the values under which playbooks may act on a party. Only an attacker is an address,
+/// because playbooks block those.
+pub(super) fn party_variables(party: &Party) -> BTreeMap<&'static str, &str> {
+    let name = party.name.as_str();
+    let mut values = BTreeMap::new();
+    match (party.role, party.kind) {
+        (Role::Target, PartyKind::Host) => values.extend([("__target__", name)]),
+        (Role::Target, _) | (_, PartyKind::Domain) => {}
+        (_, PartyKind::Address) => values.extend([("__address__", name)]),
+        (role, PartyKind::Host) => {
+            values.insert("__host__", name);
+            let address = party.names().find(|name| name.parse::<IpAddr>().is_ok());
+            let blockable = address.filter(|_| role == Role::Attacker);
+            values.extend(blockable.map(|address| ("__address__", address.as_str())));
+        }
+        (_, PartyKind::Account) => {
+            if identity::is_qualified_account(name) {
+                values.insert("__principal__", name);
+            }
+            values.extend(identity::logon_name(name).map(|logon| ("__account__", logon)));
+        }
+        (_, PartyKind::Key) => values.extend([("__key__", name)]),
+    }
+    values
+}
+
+/// Returns whether a playbook can act on the kind of entity that a finding is about.
+pub(super) fn accepts_entity(playbook: &Playbook, record: &ReplicatedFinding) -> bool {
+    let supplied = finding_variables(record);
 
     // A playbook that requires several kinds is accepted, so that its failure to start is reported.
-    let required: Vec<&str> = ENTITY_VARIABLES.into_iter().filter(is_required).collect();
+    let mut required = required_party_variables(playbook);
+    required.retain(|name| ENTITY_VARIABLES.contains(name));
     required.is_empty() || required.iter().any(|name| supplied.contains_key(*name))
 }
 

@@ -7,7 +7,7 @@ use super::AwsIam;
 use crate::actions::identity::{Account, IdentityService, rest};
 use crate::actions::replay::{Interrupt, Replay};
 use crate::actions::{AccountState, IoReply};
-use crate::safety::PrincipalKind;
+use identity::PrincipalKind;
 use serde_json::json;
 
 #[derive(Clone)]

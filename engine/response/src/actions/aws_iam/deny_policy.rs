@@ -10,8 +10,9 @@ use crate::actions::identity::conclude;
 use crate::actions::replay::{Interrupt, Replay, into_progress};
 use crate::actions::task::{Attempt, Operation, UndoAttempt};
 use crate::actions::{AppliedEffect, IoReply, Progress, UndoToken};
-use crate::safety::{AffectedResource, PolicyViolation, PrincipalArn, PrincipalKind, SafetyPolicy};
+use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
 use domain::Timestamp;
+use identity::{PrincipalArn, PrincipalKind};
 use serde_json::{Value, json};
 
 /// Sessions that start while the policy propagates are revoked too. AWS's console allows as long.

@@ -2,12 +2,13 @@
 //!
 //! A step is a rule match or a model alert. A lane is the horizontal line of one host or account.
 
-use domain::Host;
 use domain::entity::Entity;
 use domain::timeline::Step;
-use incidents::grouping::subjects::normalize;
+use domain::{Host, Party};
+use identity::Directory;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 /// More would not be legible at the width of a page.
 const MAX_STEPS: usize = 24;
@@ -30,18 +31,21 @@ pub(super) struct PlacedStep<'a> {
 impl<'a> PlacedStep<'a> {
     /// Places a step on its host's lane, or else on that of its account or its source. The other
     /// parties count only if they are on a different lane.
-    fn new(step: &'a Step) -> Self {
-        let host = |name: &str| (!name.is_empty()).then(|| Entity::Host(Host::parse(name)));
+    fn new(step: &'a Step, names: &Directory) -> Self {
+        let host = |name: &str| {
+            (!name.is_empty()).then(|| Entity::Host(names.host(&Host::parse(name), step.time)))
+        };
         let parties = &step.parties;
-        let own = host(&parties.host).map(|host| normalize(&host));
+
+        let own = host(&parties.host);
         // Logs write `-` for a missing account.
         let account = Some(&parties.account).filter(|name| !matches!(name.as_str(), "" | "-"));
-        let account = account.map(|name| normalize(&Entity::User(name.clone())));
-        let source = host(&parties.source).map(|host| normalize(&host));
+        let account = account.map(|name| Entity::User(names.account(name, Some(&parties.host))));
+        let source = host(&parties.source);
 
         let lane = own.or(account.clone()).or(source.clone());
         let lane = lane.unwrap_or_else(|| Entity::Source("unnamed".into()));
-        let is_other = |entity: &Entity| normalize(entity) != lane;
+        let is_other = |entity: &Entity| *entity != lane;
         let to = host(&parties.destination).filter(is_other);
         // A step with a destination gets no incoming arrow, because the source of an outgoing
         // connection is the host's own address.
@@ -71,13 +75,19 @@ pub(super) struct Layout<'a> {
 }
 
 impl<'a> Layout<'a> {
-    pub fn new(all: impl IntoIterator<Item = &'a Step>) -> Self {
+    pub fn new(all: impl IntoIterator<Item = &'a Step>, parties: &[Party]) -> Self {
         let mut chronological: Vec<&Step> = all.into_iter().collect();
         chronological.sort_by_key(|step| (step.time, &step.cause.title));
 
+        let mut names = Directory::of_parties(parties);
+        for step in chronological.iter().filter(|step| step.parties.host.parse::<IpAddr>().is_err())
+        {
+            names.learn_host(&step.parties.host);
+        }
+
         let mut has_omissions = false;
         let mut by_rule = BTreeMap::<&str, Vec<PlacedStep<'_>>>::new();
-        for placed in chronological.into_iter().map(PlacedStep::new) {
+        for placed in chronological.into_iter().map(|step| PlacedStep::new(step, &names)) {
             let similar = by_rule.entry(&placed.step.cause.title).or_default();
             // The same rule between the same parties adds nothing, and is not counted as omitted.
             if similar.iter().any(|other| other.lanes().eq(placed.lanes())) {
@@ -146,7 +156,7 @@ mod tests {
         let steps =
             [logon(2, "Second", "dc01", "ann"), logon(1, "First", "DC01.corp", "CORP\\Ann")];
 
-        let layout = Layout::new(&steps);
+        let layout = Layout::new(&steps, &[]);
 
         let names: Vec<String> = layout.lanes.iter().map(ToString::to_string).collect();
         assert_eq!(names, ["203.0.113.9", "dc01", "ann"]);
@@ -161,10 +171,20 @@ mod tests {
         let mut steps: Vec<Step> = (0..500).map(guess).collect();
         steps.push(logon(500, "Success", "dc01", "ann"));
 
-        let layout = Layout::new(&steps);
+        let layout = Layout::new(&steps, &[]);
 
         assert_eq!(layout.steps.len(), MAX_STEPS_PER_RULE + 1);
         assert_eq!(layout.steps[MAX_STEPS_PER_RULE].step.cause.title, "Success");
         assert!(layout.has_omissions);
+    }
+
+    #[test]
+    fn namesakes_have_their_own_lanes() {
+        let steps = [logon(1, "First", "dc01.east", "ann"), logon(2, "Second", "dc01.west", "ann")];
+
+        let layout = Layout::new(&steps, &[]);
+
+        let names: Vec<String> = layout.lanes.iter().map(ToString::to_string).collect();
+        assert_eq!(names, ["203.0.113.9", "dc01.east", "dc01.west", "ann"]);
     }
 }

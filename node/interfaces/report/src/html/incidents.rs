@@ -223,7 +223,14 @@ fn card(
                 h3 { (visible(&incident.title)) }
             }
             // A static report has no pages for hosts and accounts, so the lanes get no links.
-            (attack_picture(outlines.flat_map(|outline| &outline.steps), &|_| None))
+            (attack_picture(
+                outlines.flat_map(|outline| &outline.steps),
+                &incident.parties,
+                &|_| None,
+            ))
+            @for (role, parties) in domain::party::by_role(&incident.parties) {
+                p { b { (role.heading()) ": " } (formatting::party_names(parties)) }
+            }
             (steps(&timeline::steps(examples.iter())))
             @for reason in &incident.escalations { p { (visible(reason)) } }
             @for phrase in FirstSeen::of(examples.iter()).phrases(MAX_FACTS) {

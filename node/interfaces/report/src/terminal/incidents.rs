@@ -74,6 +74,10 @@ fn show_incident(page: &mut TextPage, incident: &Incident) {
         page.field("escalated", &visible(reason));
     }
 
+    for (role, parties) in domain::party::by_role(&incident.parties) {
+        page.field(role.name(), &formatting::party_names(parties));
+    }
+
     let mut attackers: Vec<String> = incident
         .actors
         .iter()

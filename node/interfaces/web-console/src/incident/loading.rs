@@ -5,11 +5,13 @@
 //! reasons for them, and *steps* are the rule matches and model alerts in the attack's picture.
 
 use crate::Console;
+use crate::finding_cache::FindingSnapshot;
 use admin::Gathered;
 use admin::incident_timeline::AttackSteps;
 use api::ApiState;
 use cluster::replication::ReplicatedFinding;
 use domain::{Example, FindingId, lock};
+use incident_service::SettledKey;
 use incidents::{HistoryItem, IncidentId};
 use pipeline::explanation::{ExplainOptions, ExplainedVerdict};
 use std::collections::BTreeMap;
@@ -20,6 +22,9 @@ use tokio::time::timeout;
 
 /// The size of each cache, which covers the incidents that a team has open.
 const MAX_ENTRIES: usize = 512;
+
+/// The size of the cache of settled findings, whose entries take megabytes.
+const MAX_SETTLED_ENTRIES: usize = 8;
 
 /// The time that a page waits for a value that it can do without.
 const SHORT_WAIT: Duration = Duration::from_millis(100);
@@ -32,6 +37,9 @@ const EXAMPLES_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The same for explanations. Explaining one verdict takes about 1,000 model evaluations.
 const EXPLANATION_INTERVAL: Duration = Duration::from_secs(20);
+
+/// The same for settled findings. A search of them reads the disk for seconds.
+const SETTLED_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A value, or the reason why it could not be loaded.
 pub type Loaded<T> = Result<Arc<T>, String>;
@@ -59,15 +67,15 @@ struct Policy<T> {
 }
 
 /// A cache that serves the previous value while it loads the next.
-struct Cache<K, T>(Mutex<BTreeMap<K, Entry<T>>>);
+struct Cache<K, T, const SIZE: usize = MAX_ENTRIES>(Mutex<BTreeMap<K, Entry<T>>>);
 
-impl<K, T> Default for Cache<K, T> {
+impl<K, T, const SIZE: usize> Default for Cache<K, T, SIZE> {
     fn default() -> Self {
         Self(Mutex::default())
     }
 }
 
-impl<K: Ord + Copy, T: Send + Sync + 'static> Cache<K, T> {
+impl<K: Ord + Copy, T: Send + Sync + 'static, const SIZE: usize> Cache<K, T, SIZE> {
     /// Returns a key's value. If a load outlasts the wait, that is the previous value, or else an
     /// error.
     async fn get(
@@ -111,7 +119,7 @@ impl<K: Ord + Copy, T: Send + Sync + 'static> Cache<K, T> {
             sender.send_replace(Some(loaded));
         });
 
-        if entries.len() >= MAX_ENTRIES
+        if entries.len() >= SIZE
             && let Some((&oldest, _)) = entries.iter().min_by_key(|(_, entry)| entry.started)
         {
             entries.remove(&oldest);
@@ -131,11 +139,44 @@ pub struct IncidentCache {
     /// The key includes the generation of the finding cache, which rises with each action of a
     /// user. A history from before that action is therefore never shown.
     histories: Cache<(IncidentId, u64), Vec<HistoryItem>>,
+    /// Snapshots of settled findings, by a hash of what selects them and by the generation.
+    settled: Cache<(u64, u64), FindingSnapshot, MAX_SETTLED_ENTRIES>,
 }
 
 impl Console {
     fn shared_api(&self) -> Arc<ApiState> {
         Arc::clone(&self.api)
+    }
+
+    async fn settled(
+        &self,
+        selector: &str,
+        load: impl Future<Output = Result<FindingSnapshot, admin::Error>> + Send + 'static,
+    ) -> Loaded<FindingSnapshot> {
+        let key = (domain::entity::hash_bytes(selector.as_bytes()), self.findings.generation());
+        let policy = Policy {
+            version: 0,
+            is_complete: |_| false,
+            min_interval: SETTLED_INTERVAL,
+            first_wait: LONG_WAIT,
+        };
+        self.incidents.settled.get(key, self.now(), policy, load).await
+    }
+
+    pub(super) async fn settled_incident(&self, key: SettledKey) -> Loaded<FindingSnapshot> {
+        let api = self.shared_api();
+        let load = async move { FindingSnapshot::of_settled_incident(&api, key).await };
+        self.settled(&format!("{key:?}"), load).await
+    }
+
+    pub(crate) async fn settled_findings(
+        &self,
+        query: admin::query::Query,
+    ) -> Loaded<FindingSnapshot> {
+        let api = self.shared_api();
+        let selector = format!("search {}", query.source().unwrap_or_default().0);
+        let load = async move { FindingSnapshot::of_settled_findings(&api, &query).await };
+        self.settled(&selector, load).await
     }
 
     pub(crate) async fn examples(&self, record: &ReplicatedFinding) -> Loaded<Examples> {

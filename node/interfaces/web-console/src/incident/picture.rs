@@ -4,11 +4,9 @@ use super::loading::Loaded;
 use super::{Case, panel};
 use crate::widgets::{error_state, events};
 use admin::incident_timeline::AttackSteps;
-use domain::Host;
 use domain::entity::Entity;
 use domain::timeline::Step;
 use formatting::list;
-use incidents::grouping::subjects::normalize;
 use maud::{Markup, html};
 use report::attack_picture::attack_picture;
 use std::collections::BTreeSet;
@@ -52,7 +50,7 @@ pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Markup {
         }
         Ok(AttackSteps { steps, missing }) => html! {
             div.body {
-                (attack_picture(steps, &link))
+                (attack_picture(steps, &case.incident.summary.parties, &link))
                 @if !missing.is_empty() {
                     p.note.warn { "Steps may be missing. No response from " (list(missing)) "." }
                 }
@@ -71,8 +69,7 @@ fn searches(case: &Case<'_>, steps: &[Step]) -> Markup {
             break;
         }
         if !parties.host.is_empty() {
-            let host = normalize(&Entity::Host(Host::parse(&parties.host)));
-            subjects.insert(events::host_query(&host.to_string()));
+            subjects.insert(events::hosts_query(&case.snapshot.host_names(&parties.host)));
         } else if !parties.account.is_empty() {
             subjects.insert(events::account_query(&parties.account));
         }

@@ -57,8 +57,19 @@ pub fn host_query(name: &str) -> String {
 
 /// Returns the query for an account's events in any domain: `CORP\ann` and `ann@corp` become `ann`.
 pub fn account_query(name: &str) -> String {
-    let local = name.rsplit('\\').next().and_then(|part| part.split('@').next());
-    format!("account:{}", quote(local.filter(|part| !part.is_empty()).unwrap_or(name)))
+    let local = identity::local_name(name);
+    format!("account:{}", quote(if local.is_empty() { name } else { &local }))
+}
+
+/// Returns the query for the events of a host with several names or addresses.
+pub fn hosts_query(names: &[impl AsRef<str>]) -> String {
+    match names {
+        [name] => host_query(name.as_ref()),
+        _ => {
+            let queries = Vec::from_iter(names.iter().map(|name| host_query(name.as_ref())));
+            format!("({})", queries.join(" OR "))
+        }
+    }
 }
 
 /// Returns the URL of an entity's events shortly before, during and after a period.

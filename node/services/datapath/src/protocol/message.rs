@@ -269,6 +269,10 @@ pub enum DataRequest {
     Sort(SortRequest),
     /// Postpones the expiry of the sender's previews and sorts with these IDs.
     KeepAlive(BTreeSet<u64>),
+    /// Like [`Self::Filings`], with their observations. Nodes up to 0.3.0 reject it.
+    FullFilings {
+        after: Option<FindingId>,
+    },
 }
 
 impl DataRequest {

@@ -9,8 +9,8 @@ mod arrivals;
 mod tally;
 
 pub use activity::{
-    ActivityReport, Arrival, HOST_PREFIX, MAX_LOG_TYPES, MAX_PER_SENDER, MAX_TRACKED_SOURCES,
-    RecordCounts, SourceActivity, dated_series,
+    ActivityReport, Arrival, HOST_PREFIX, MAX_LOG_TYPES, RecordCounts, SourceActivity,
+    SourceLimits, dated_series,
 };
 pub use arrivals::{Arrivals, LogType};
 pub use tally::{RejectReason, Tally};
@@ -189,6 +189,10 @@ fn bounded_entry<'a, T: Default>(
 }
 
 impl IngestStats {
+    pub(crate) fn limit_sources(&self, limits: SourceLimits) {
+        lock(&self.activity).set_limits(limits);
+    }
+
     /// Counts the records of a request that the sender will not repeat.
     pub fn record(&self, source: &str, tally: &Tally) {
         lock(&self.activity).record(source, None, tally, self.clock.wall());

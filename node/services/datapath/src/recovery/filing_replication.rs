@@ -186,10 +186,17 @@ impl FilingReplicator {
     }
 
     /// Returns one message of the filings whose IDs follow `after`.
-    pub fn page(&self, after: Option<FindingId>) -> DataResponse {
+    pub fn page(&self, after: Option<FindingId>) -> Filings {
         let replica = self.findings.filings();
         let page = replica.all().range((after.map_or(Unbounded, Excluded), Unbounded));
-        DataResponse::Filings(next_message(page))
+        next_message(page)
+    }
+
+    /// Like [`Self::page`], for clients that cannot decode observations.
+    pub fn legacy_page(&self, after: Option<FindingId>) -> DataResponse {
+        let mut page = self.page(after);
+        page.values_mut().for_each(|filing| filing.terms.remove_observations());
+        DataResponse::Filings(page)
     }
 }
 

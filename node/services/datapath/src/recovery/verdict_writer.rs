@@ -19,6 +19,7 @@ use actors::ports::{BoxFuture, Clock, Error, ThreadMode};
 use actors::timings::Latencies;
 use cluster::replication::{self, Replication};
 use cluster::topology::ClusterView;
+use coordination::control_log::features::Feature;
 use coordination::findings::{ReplicatedFinding, TriageStatus};
 use domain::{Finding, FindingId, lock};
 use observability::FindingTraces;
@@ -61,6 +62,7 @@ pub struct WriterDeps {
 pub struct VerdictWriter {
     ledger: Arc<Ledger>,
     findings: Arc<Replication>,
+    view: Arc<dyn ClusterView>,
     state: Mutex<WriterState>,
     completed: mpsc::Sender<CompletedJob>,
     threads: ThreadMode,
@@ -117,6 +119,7 @@ impl VerdictWriter {
         Self {
             ledger,
             findings,
+            view,
             state: Mutex::new(WriterState { commits, jobs: BTreeMap::new() }),
             completed,
             threads,
@@ -278,8 +281,10 @@ impl VerdictWriter {
         let events = record.receipts.iter().map(|receipt| receipt.events).sum();
 
         let guard = self.ledger.lock();
-        let (commit, ledger_by_job) = lock(&self.state).build_commit(record, &guard)?;
-
+        let (mut commit, ledger_by_job) = lock(&self.state).build_commit(record, &guard)?;
+        if self.view.lacks(Feature::Observations) {
+            commit.filings.values_mut().for_each(|filing| filing.terms.remove_observations());
+        }
         // A job whose events were all duplicates needs no commit. The state lock is not held during
         // the commit, so dispatch continues.
         if !(commit.ledger.is_empty() && commit.findings.is_empty() && commit.filings.is_empty()) {

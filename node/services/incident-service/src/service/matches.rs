@@ -1,16 +1,34 @@
 //! Gathers a finding's *matches*: its events, which stay on the nodes that analyzed them.
 
 use super::IncidentService;
-use crate::limits::{PEER_TIMEOUT, TIMELINE_PAGE_BYTES};
-use crate::{IncidentRequest, IncidentResponse};
+use crate::limits::{PEER_TIMEOUT, STEPS_TIMEOUT, TIMELINE_PAGE_BYTES};
+use crate::{IncidentRequest, IncidentResponse, local};
 use cluster::rpc;
 use domain::FindingId;
-use domain::timeline::Match;
+use domain::timeline::{Match, Step};
 use futures_util::future::join_all;
 use incidents::IncidentId;
 use store::StoreView;
 
 impl IncidentService {
+    /// Returns the steps of some findings from each node that responds promptly.
+    pub async fn steps(&self, findings: Vec<FindingId>) -> Vec<Step> {
+        let request = IncidentRequest::Steps(findings.clone());
+        let own = self.read_store(move |view| local::steps(&view, &findings)).await;
+        let mut steps = own.unwrap_or_default();
+
+        let peers = self.deps.view.live_peers();
+        let calls = peers.iter().map(|peer| {
+            rpc::call::<Self>(&self.deps.transport, &peer.address, &request, STEPS_TIMEOUT)
+        });
+        for response in join_all(calls).await {
+            if let Ok(IncidentResponse::Steps(further)) = response {
+                steps.extend(further);
+            }
+        }
+        steps
+    }
+
     /// Returns the first page of a finding's matches from each node that responds. Only their
     /// number tells whether these are all.
     pub async fn first_matches(&self, finding: FindingId) -> Result<Vec<Match>, rpc::Error> {

@@ -22,7 +22,7 @@ pub enum IncidentProgress {
 }
 
 impl IncidentService {
-    /// Returns the state of the incidents. It regroups them as a reader's request does.
+    /// Returns the state of the incidents. It updates them as a reader's request does.
     pub async fn progress(&self) -> Result<IncidentProgress, rpc::Error> {
         // Nothing is filed until all nodes support incidents, so there is nothing to compare.
         if !self.is_enabled() {
@@ -30,13 +30,23 @@ impl IncidentService {
         }
 
         let snapshot = self.snapshot().await?;
-        if snapshot.list.version != self.version() || !snapshot.changes.is_empty() {
+        if snapshot.list.version != self.version()
+            || self.latest.lock().await.has_unstored
+            || !self.due(&snapshot).is_empty()
+        {
             return Ok(IncidentProgress::Filing);
         }
 
         let findings = Arc::clone(&self.deps.findings);
         let now = self.deps.clock.wall();
-        let digest = move || mix64(snapshot.live_digest()) ^ live_filings_digest(&findings, now);
+        let replica = Arc::clone(&self.replica);
+        let settled = self.settled.heads().digest();
+        let digest = move || {
+            let records = replica.read();
+            let live_records = records.digest_without(&records.obsolete(&snapshot.list));
+            drop(records);
+            mix64(live_records) ^ live_filings_digest(&findings, now) ^ settled
+        };
         let digest = self.deps.threads.run_blocking(digest).await.map_err(rpc::Error::rejected)?;
         Ok(IncidentProgress::Filed(digest))
     }

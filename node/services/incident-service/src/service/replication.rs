@@ -108,7 +108,8 @@ async fn sweep(
     service: &IncidentService,
     obsolete: &mut BTreeSet<RecordKey>,
 ) -> Result<(), rpc::Error> {
-    let current = service.snapshot().await?.obsolete();
+    let snapshot = service.snapshot().await?;
+    let current = service.replica.read().obsolete(&snapshot.list);
     let confirmed: Vec<RecordKey> = current.intersection(obsolete).copied().collect();
     *obsolete = current;
     service.replica.remove(confirmed).await

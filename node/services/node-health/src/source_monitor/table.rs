@@ -8,8 +8,7 @@
 //! its arrivals, and an *outage* is a period in which it is silent.
 
 use datapath::receiver::accounting::{
-    ActivityReport, Arrival, HOST_PREFIX, LogType, MAX_LOG_TYPES, MAX_PER_SENDER,
-    MAX_TRACKED_SOURCES,
+    ActivityReport, Arrival, HOST_PREFIX, LogType, MAX_LOG_TYPES, SourceLimits,
 };
 use domain::Timestamp;
 use notify::outages::{Outage, OutageEnd, SourceAlert};
@@ -33,6 +32,11 @@ const PAUSE_FACTOR: f64 = 3.0;
 /// one upload in many requests does not.
 const MIN_ARRIVALS: u8 = 6;
 
+/// A host that pauses for this long has slept. One that has then sent for [`ALWAYS_ON_SECS`] is
+/// taken for a server, whose silence is a problem.
+const SLEEP_SECS: f64 = 4.0 * 3_600.0;
+const ALWAYS_ON_SECS: f64 = 2.0 * DAY_SECS;
+
 /// The longest regular update of the table, which waits for an unreachable node twice. A gap up to
 /// this length does not mean that the cluster was down.
 const MAX_ROUND_SECS: f64 = 6.0;
@@ -49,11 +53,17 @@ struct Rhythm {
     counted_at: Timestamp,
     /// The three longest recent pauses in seconds, longest first, each with its end.
     pauses: Vec<(u32, Timestamp)>,
+    /// The first arrival since the source last slept.
+    #[serde(default)]
+    awake_since: Timestamp,
 }
 
 impl Rhythm {
     /// Records an arrival at `at`, and the pause since the `previous` one.
     fn observe(&mut self, previous: Timestamp, at: Timestamp, min_secs: f64) {
+        if self.arrivals == 0 || at.since(previous) >= SLEEP_SECS {
+            self.awake_since = at;
+        }
         if self.arrivals > 0 {
             self.pauses.retain(|(_, end)| at.since(*end) < PAUSE_MEMORY_SECS);
             self.pauses.push((at.since(previous) as u32, at));
@@ -146,11 +156,17 @@ impl SourceTable {
     }
 
     /// Adds the latest arrival of each source, at whichever node.
-    pub fn merge(&mut self, reports: &Reports, now: Timestamp, min_secs: f64) {
+    pub fn merge(
+        &mut self,
+        reports: &Reports,
+        now: Timestamp,
+        min_secs: f64,
+        limits: SourceLimits,
+    ) {
         self.merge_arrivals(reports, now, min_secs);
         self.merge_log_types(reports, now);
         self.over_limit = reports.values().flat_map(|report| report.over_limit.clone()).collect();
-        self.trim(now, min_secs);
+        self.trim(now, min_secs, limits);
     }
 
     fn merge_arrivals(&mut self, reports: &Reports, now: Timestamp, min_secs: f64) {
@@ -199,7 +215,7 @@ impl SourceTable {
 
     /// Forgets old sources and applies the limits. Senders come first, and a source with a rhythm
     /// is never displaced by a newer one.
-    fn trim(&mut self, now: Timestamp, min_secs: f64) {
+    fn trim(&mut self, now: Timestamp, min_secs: f64, limits: SourceLimits) {
         let is_watched = |entry: &SourceEntry| entry.threshold(min_secs).is_some();
         let mut all: Vec<_> = std::mem::take(&mut self.sources).into_iter().collect();
         all.retain(|(_, entry)| {
@@ -211,10 +227,13 @@ impl SourceTable {
         });
 
         let mut used = BTreeMap::<String, usize>::new();
+        let mut total = 0;
         for (name, entry) in all {
             let used = used.entry(entry.latest.sender.clone()).or_default();
-            *used += usize::from(name != entry.latest.sender);
-            if *used <= MAX_PER_SENDER && self.sources.len() < MAX_TRACKED_SOURCES {
+            let places = SourceLimits::places(&name);
+            *used += if name == entry.latest.sender { 0 } else { places };
+            if *used <= limits.per_sender && total + places <= limits.total {
+                total += places;
                 self.sources.insert(name, entry);
             } else if entry.latest.at > self.version {
                 // Only a source that has sent since the last update causes a warning.
@@ -263,6 +282,8 @@ impl SourceTable {
                     unreachable_node: Some(entry.node.clone())
                         .filter(|node| !reports.contains_key(node)),
                     end: None,
+                    may_be_asleep: name.starts_with(HOST_PREFIX)
+                        && entry.latest.at.since(entry.rhythm.awake_since) < ALWAYS_ON_SECS,
                 });
             }
         }
@@ -300,10 +321,10 @@ mod tests {
 
     /// Runs one round per minute, with the arrivals that `sends` returns as source and sender.
     /// Returns the start of each outage.
-    fn outages(
+    fn all_outages(
         minutes: i64,
         sends: impl Fn(i64) -> Vec<(&'static str, &'static str)>,
-    ) -> Vec<(i64, String)> {
+    ) -> Vec<(i64, SourceAlert)> {
         let (mut table, mut started) = (SourceTable::default(), Vec::new());
         for minute in 0..minutes {
             let now = Timestamp::from_micros((1_782_000_000 + minute * 60) * 1_000_000);
@@ -316,13 +337,20 @@ mod tests {
             let sources = sends(minute).into_iter().map(source).collect();
             let reports =
                 [("eu-1".into(), ActivityReport { sources, ..Default::default() })].into();
-            table.merge(&reports, now, MIN_SECS);
+            table.merge(&reports, now, MIN_SECS, SourceLimits::default());
             table.update_outages(&reports, now, MIN_SECS);
             table.version = now;
             let new = table.alerts().into_iter().filter(|it| it.outage.since == now);
-            started.extend(new.map(|it| (minute, it.source)));
+            started.extend(new.map(|alert| (minute, alert)));
         }
         started
+    }
+
+    fn outages(
+        minutes: i64,
+        sends: impl Fn(i64) -> Vec<(&'static str, &'static str)>,
+    ) -> Vec<(i64, String)> {
+        all_outages(minutes, sends).into_iter().map(|(minute, it)| (minute, it.source)).collect()
     }
 
     fn key_if(sends: bool) -> Vec<(&'static str, &'static str)> {
@@ -389,5 +417,23 @@ mod tests {
     #[test]
     fn expired_source_is_reported_once() {
         assert_eq!(outages(20 * 24 * 60, |minute| key_if(minute <= 30)).len(), 1);
+    }
+
+    #[test]
+    fn laptop_sleeps_but_server_fails() {
+        const DAY: i64 = 24 * 60;
+        let found = all_outages(5 * DAY, |minute| {
+            let mut sources = vec![("http:a", "http:a")];
+            sources.extend((minute % DAY < 8 * 60).then_some(("host:laptop", "http:a")));
+            sources.extend((minute < 4 * DAY).then_some(("host:server", "http:a")));
+            sources
+        });
+
+        let (asleep, failed): (Vec<_>, Vec<_>) =
+            found.iter().partition(|(_, alert)| alert.outage.may_be_asleep);
+        assert!(
+            !asleep.is_empty() && asleep.iter().all(|(_, alert)| alert.source == "host:laptop")
+        );
+        assert_eq!(Vec::from_iter(failed.iter().map(|(_, alert)| &alert.source)), ["host:server"]);
     }
 }

@@ -185,21 +185,32 @@ fn label(notice: &IncidentNotice) -> String {
     format!("watchfire-{}", notice.lead)
 }
 
+/// Returns the issue key at `pointer` in a response. It is untrusted, and becomes part of a path.
+fn issue_key(response: &ChannelResponse, pointer: &str) -> Option<String> {
+    let body: Value = serde_json::from_slice(&response.body).ok()?;
+    let key = body.pointer(pointer)?.as_str()?;
+    let is_plain = key.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+    is_plain.then(|| key.to_owned())
+}
+
 /// Formats the text as wiki markup, in a block whose content is not interpreted.
 fn wiki_text(notice: &IncidentNotice) -> String {
     let facts = notice.facts().into_iter().filter(|(_, value)| !value.is_empty());
     let facts: String = facts.map(|(name, value)| format!("\n{name}: {value}")).collect();
     // Only a macro, which starts with a brace, can end the block.
     let text = (notice.title() + &facts).replace('{', "(").replace('}', ")");
-    format!("{{noformat}}\n{text}\n{{noformat}}")
+    let link = notice.link.iter().map(|link| format!("\n[Open the incident|{link}]"));
+    format!("{{noformat}}\n{text}\n{{noformat}}{}", link.collect::<String>())
 }
 
 /// Formats the text as Atlassian Document Format, which keeps markup separate from text.
 fn document(notice: &IncidentNotice) -> Value {
     let text = |text: String, marks: Value| json!({ "type": "text", "text": text, "marks": marks });
     let line = |name: &str, value: String| {
+        let link = json!([{ "type": "link", "attrs": { "href": value } }]);
+        let marks = if name == "Link" { link } else { json!([]) };
         let name = text(format!("{name}: "), json!([{ "type": "strong" }]));
-        json!({ "type": "paragraph", "content": [name, text(value, json!([]))] })
+        json!({ "type": "paragraph", "content": [name, text(value, marks)] })
     };
     let facts = notice.facts().into_iter().filter(|(_, value)| !value.is_empty());
     let lines = std::iter::once(line("Watchfire", notice.title()))
@@ -244,6 +255,12 @@ impl NotificationChannel for JiraChannel {
 }
 
 impl HumanChannel for JiraChannel {
+    /// Returns the key that the search has found, or else that of the created issue.
+    fn ticket(&self, responses: &[ChannelResponse]) -> Option<String> {
+        let created = || issue_key(responses.get(1)?, "/key");
+        issue_key(responses.first()?, "/issues/0/key").or_else(created)
+    }
+
     /// Returns the next request, given the responses so far. It searches for the incident's issue
     /// first, since an earlier response may have been lost. Then it creates the issue or comments
     /// on it, and closes it if the incident is closed.
@@ -257,13 +274,9 @@ impl HumanChannel for JiraChannel {
             return self.failure(found, rest.first());
         }
 
-        let found: Value = serde_json::from_slice(&found.body).unwrap_or_default();
-        let key = found["issues"][0]["key"].as_str();
-        // The key is untrusted and becomes part of a path.
-        let key =
-            key.filter(|key| key.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_".contains(&b)));
+        let key = issue_key(found, "/issues/0/key");
 
-        match (key, rest) {
+        match (key.as_deref(), rest) {
             // There is no issue to close, unless an expired token has hidden it.
             (None, _) if notice.reason == NoticeReason::Closed => {
                 self.unless_anonymous(rest.first(), SendOutcome::Accepted)

@@ -38,7 +38,9 @@ fn body(notice: &IncidentNotice) -> Value {
     let plain = |text: String| json!({ "type": "text", "text": text });
     let mut elements = vec![bold(notice.title())];
     for (name, value) in notice.facts() {
-        elements.extend([bold(format!("\n{name}: ")), plain(value)]);
+        let value =
+            if name == "Link" { json!({ "type": "link", "url": value }) } else { plain(value) };
+        elements.extend([bold(format!("\n{name}: ")), value]);
     }
 
     json!({

@@ -133,12 +133,29 @@ impl DeliveryLoop {
         notices.retain(|notice| kind(notice) == urgent_kind);
         notices.sort_by_key(|notice| std::cmp::Reverse(notice.incident.severity));
 
-        for notice in rate_limit(notices, &self.alerts.window.sent) {
+        for mut notice in rate_limit(notices, &self.alerts.window.sent) {
+            notice.link = self.notifier.link(&notice);
+            // The end of a reminder keeps its own lead, because it must not close the ticket.
+            if notice.reason == NoticeReason::New
+                && let Some(lead) = self.ticket_lead(&notice).await
+            {
+                notice.lead = lead;
+                notice.since = notice.alert.as_ref().map_or(0, |alert| alert.since.millis());
+            }
+
             let step = |ctx: DeliveryContext<'_>| channel.step(&notice, ctx);
             let outcome = self.deliver(Vec::new(), step).await;
             self.record_alert(&notice, &notice.id(), outcome)?;
         }
         Ok(())
+    }
+
+    /// Returns the lead of the ticket that this channel has for a reminder's incident.
+    async fn ticket_lead(&self, reminder: &IncidentNotice) -> Option<FindingId> {
+        let id = reminder.incident_id()?;
+        let snapshot = self.notifier.assessed().await?;
+        let is_lead = |id: &FindingId| self.state.get(*id).is_some_and(|own| own.state.is_lead());
+        snapshot.list.resolve(id)?.findings().filter(is_lead).min()
     }
 
     async fn send_alert_events(

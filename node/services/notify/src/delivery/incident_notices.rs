@@ -11,38 +11,86 @@ use crate::channel::Channel;
 use crate::delivery_state::DeliveryEntry;
 use crate::limits::{GROUPING_INTERVAL, MAX_GROUPED_FINDINGS, PAUSE_FACTOR};
 use crate::message::DeliveryOutcome;
-use crate::notices::{self, IncidentNotice, TrackedFinding, group, rate_limit};
-use crate::protocol::{HumanChannel, SendOutcome};
+use crate::notices::{
+    self, IncidentNotice, NoticeReason, STEP_FACTS, TrackedFinding, group, rate_limit,
+};
+use crate::protocol::{DeliveryContext, HumanChannel, SendOutcome};
 use actors::losses::Loss;
 use cluster::replication::{FindingRank, ReplicatedFinding};
-use domain::{FindingClass, FindingId, Severity};
-use incidents::{Assessment, Snapshot, TriageStatus};
+use domain::timeline::Step;
+use domain::{FindingClass, FindingId, Severity, lock};
+use formatting::{truncate, visible};
+use incidents::{Assessment, Snapshot, TriageStatus, finding_status};
 use std::borrow::Cow;
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
 
-/// Returns a finding with the severity that people are told: lowered for background, and raised by
-/// an escalation. A closed finding keeps at least its delivered severity. Otherwise a false
-/// positive, which loses its escalation, could fall below the filter and its closing go unreported.
-pub fn as_notified<'a>(
-    record: &'a ReplicatedFinding,
-    delivered: Option<DeliveryEntry>,
-    assessment: &Assessment,
-) -> Cow<'a, ReplicatedFinding> {
-    let escalated = assessment.escalations.get(record.id).map(|escalation| escalation.severity);
-    let at_closing = delivered.filter(|_| record.status() == TriageStatus::Closed);
-    let severity = escalated.max(at_closing.map(|entry| entry.state.severity()));
+/// The findings whose events supply an attack's main steps, most severe first.
+const MAX_STEP_FINDINGS: usize = 32;
 
-    let mut record = Cow::Borrowed(record);
-    if is_demoted(&record, assessment) {
-        record.to_mut().severity = Severity::Low;
+const MAX_STEP_CHARS: usize = 160;
+
+/// The severities that people are told.
+pub struct NotifiedSeverities<'a> {
+    assessment: &'a Assessment,
+    /// The severity that an analyst has chosen for each finding's incident.
+    chosen: BTreeMap<FindingId, Severity>,
+}
+
+impl<'a> NotifiedSeverities<'a> {
+    pub fn new(snapshot: &'a Snapshot) -> Self {
+        let mut chosen = BTreeMap::new();
+        for incident in &snapshot.list.incidents {
+            if incident.annotations.detected_severity.is_some() {
+                chosen.extend(incident.findings().map(|id| (id, incident.summary.severity)));
+            }
+        }
+        Self { assessment: &snapshot.assessment, chosen }
     }
-    if let Some(severity) = severity
-        && severity > record.severity
-    {
-        record.to_mut().severity = severity;
+
+    /// Returns a finding with its severity lowered for background, and raised by an escalation or
+    /// an analyst. A closed finding keeps at least its delivered severity. Otherwise a false
+    /// positive, which loses its escalation, could fall below the filter and stay unreported.
+    pub fn apply<'r>(
+        &self,
+        record: &'r ReplicatedFinding,
+        delivered: Option<DeliveryEntry>,
+    ) -> Cow<'r, ReplicatedFinding> {
+        let escalation = self.assessment.escalations.get(record.id);
+        let is_closed = finding_status(record.triage()) == TriageStatus::Closed;
+        let severity = (escalation.map(|escalation| escalation.severity))
+            .max(self.chosen.get(&record.id).copied())
+            .max(delivered.filter(|_| is_closed).map(|entry| entry.state.severity()));
+
+        let mut record = Cow::Borrowed(record);
+        if is_demoted(&record, self.assessment) {
+            record.to_mut().severity = Severity::Low;
+        }
+        if let Some(severity) = severity
+            && severity > record.severity
+        {
+            record.to_mut().severity = severity;
+        }
+        record
     }
-    record
+}
+
+/// Describes the first step of each of the most severe rules, in order of time.
+fn main_steps(mut steps: Vec<Step>) -> Vec<String> {
+    steps.sort_by_key(|step| (Reverse(step.cause.severity), step.time));
+    let mut rules = BTreeSet::new();
+    steps.retain(|step| rules.insert(step.cause.title.clone()));
+    steps.truncate(STEP_FACTS.len());
+    steps.sort_by_key(|step| step.time);
+
+    let describe = |Step { time, cause, parties, .. }: &Step| {
+        let place = if parties.host.is_empty() { &parties.account } else { &parties.host };
+        let place = if place.is_empty() { String::new() } else { format!(" ({place})") };
+        let text = format!("{} {}{place}", formatting::time(*time), cause.title);
+        truncate(&visible(&text), MAX_STEP_CHARS)
+    };
+    steps.iter().map(describe).collect()
 }
 
 /// Returns whether a finding counts as low because it is background: failed guessing or scanning
@@ -66,10 +114,8 @@ impl DeliveryLoop {
     ) -> Result<RoundResult, RoundFailure> {
         let clock = Arc::clone(&self.notifier.deps.clock);
         let started = clock.now();
-        let candidates = self.candidates(&snapshot.assessment).await;
-        let filings = self.notifier.deps.findings.filings().select(candidates.keys().copied());
-        let escalations = &snapshot.assessment.escalations;
-        let grouped = group(&candidates, &self.state, &filings, escalations, self.notifier.now());
+        let candidates = self.candidates(snapshot).await;
+        let grouped = group(&candidates, &self.state, snapshot, self.notifier.now());
         // Pausing in proportion to the scan's duration bounds its share of the CPU.
         let pause = (clock.now() - started) * PAUSE_FACTOR;
         // These findings add nothing to an earlier notice, so they need no message.
@@ -107,7 +153,7 @@ impl DeliveryLoop {
                 .map(|(id, _)| *id)
                 .filter(|id| candidates.contains_key(id))
                 .collect();
-            match self.deliver(findings, |ctx| channel.step(&notice, ctx)).await {
+            match self.send_notice(channel, &mut notice, findings).await {
                 SendOutcome::Accepted => self.record_notice(&notice, None),
                 SendOutcome::Partial(mut rejected) => {
                     self.record_notice(&notice, rejected.pop().map(|(_, reason)| reason))
@@ -137,6 +183,37 @@ impl DeliveryLoop {
         Ok(RoundResult { is_drained: covered == total, pause: pause.max(GROUPING_INTERVAL) })
     }
 
+    /// Completes a notice with its link and steps, sends it, and notes the ticket in its incident.
+    async fn send_notice(
+        &self,
+        channel: &dyn HumanChannel,
+        notice: &mut IncidentNotice,
+        findings: Vec<FindingId>,
+    ) -> SendOutcome {
+        let incidents = &self.notifier.deps.incidents;
+        notice.link = self.notifier.link(notice);
+        if notice.incident_id().is_some() && notice.reason != NoticeReason::Closed {
+            let main = notice.incident.findings.iter().take(MAX_STEP_FINDINGS);
+            notice.steps = main_steps(incidents.steps(main.copied().collect()).await);
+        }
+
+        let ticket = Mutex::new(None);
+        let step = |ctx: DeliveryContext<'_>| {
+            *lock(&ticket) = channel.ticket(ctx.responses);
+            channel.step(notice, ctx)
+        };
+        let outcome = self.deliver(findings, step).await;
+
+        let number = lock(&ticket).take();
+        if let Some((id, number)) = notice.incident_id().zip(number)
+            && let Err(error) =
+                incidents.note_ticket(id, self.config.name.as_str().into(), number.into()).await
+        {
+            tracing::warn!(incident = %id, %error, "cannot note the number of a ticket");
+        }
+        outcome
+    }
+
     /// Records an accepted notice. `undelivered` names a part that failed, such as a recipient.
     fn record_notice(&mut self, notice: &IncidentNotice, undelivered: Option<String>) {
         self.failures = 0;
@@ -144,31 +221,34 @@ impl DeliveryLoop {
         let losses = &self.notifier.deps.losses;
         let is_mail = matches!(self.config.spec.target, Channel::Mail(_));
         losses.record(Loss::MailRecipientRejected, u64::from(is_mail && undelivered.is_some()));
-        if let notices::NoticeReason::Overflow(attacks) = notice.reason {
+        if let NoticeReason::Overflow(attacks) = notice.reason {
             losses.record(Loss::NotificationSummarized, attacks as u64);
         }
         self.log(&notice.id(), &notice.title(), DeliveryOutcome::Sent, undelivered);
     }
 
-    /// Returns the findings to group: undelivered ones, and recent ones that they may belong with.
-    async fn candidates(&self, assessment: &Assessment) -> BTreeMap<FindingId, TrackedFinding> {
+    /// Returns the findings to group: undelivered ones, recent ones and leads.
+    async fn candidates(&self, snapshot: &Snapshot) -> BTreeMap<FindingId, TrackedFinding> {
+        let assessment = &snapshot.assessment;
+        let severities = NotifiedSeverities::new(snapshot);
         let state = &self.state;
         let now = self.notifier.now();
         let matches = self.notifier.matcher(&self.config.spec);
 
         // Undelivered findings sort first, so they are the last to be displaced.
         let mut best: BTreeMap<(bool, FindingRank), TrackedFinding> = BTreeMap::new();
-        let visit = |record: &ReplicatedFinding| {
+        let mut visit = |record: &ReplicatedFinding| {
             let entry = state.get(record.id);
             // Hold back a new finding that resembles false positives.
             if entry.is_none() && matches(record) && assessment.may_be_noise(record) {
                 return;
             }
 
-            let record = &*as_notified(record, entry, assessment);
+            let record = &*severities.apply(record, entry);
             let is_new = state.is_pending(record);
             let matters = is_new || entry.is_some_and(|entry| notices::is_covered(&entry, now));
-            if matters && matches(record) {
+            // A ticket is kept up to date even if its lead no longer passes the filter.
+            if entry.is_some_and(|entry| entry.state.is_lead()) || (matters && matches(record)) {
                 let tracked = TrackedFinding { record: record.clone(), delivered: entry };
                 best.insert((!is_new, FindingRank::from_record(record)), tracked);
                 if best.len() > MAX_GROUPED_FINDINGS {
@@ -176,7 +256,15 @@ impl DeliveryLoop {
                 }
             }
         };
-        self.notifier.deps.findings.for_each(visit).await;
+        let findings = &self.notifier.deps.findings;
+        findings.for_each(&mut visit).await;
+
+        // The tickets of incidents that have just settled must still be closed.
+        let settled = snapshot.list.incidents.iter().filter(|own| own.details.is_settled);
+        let is_lead = |id: &FindingId| state.get(*id).is_some_and(|entry| entry.state.is_lead());
+        for lead in settled.flat_map(|incident| incident.findings()).filter(is_lead) {
+            findings.get(lead).iter().for_each(&mut visit);
+        }
         best.into_values().map(|tracked| (tracked.record.id, tracked)).collect()
     }
 }

@@ -34,9 +34,9 @@ impl DeliveryLoop {
         // The index lists a host under its name once that is known. If its address was reported
         // earlier, keep updating the address too, or the receiver would never see it fall.
         for (address, host) in index.renamed() {
-            if self.state.get(risk_key(address)).is_some() {
-                let level = index.risk(host, now).level();
-                changes.extend(self.risk_change(address, level, host, index, now));
+            if self.state.get(risk_key(&address)).is_some() {
+                let level = index.risk(&host, now).level();
+                changes.extend(self.risk_change(&address, level, &host, index, now));
             }
         }
 

@@ -9,7 +9,7 @@ use crate::stored::outcome::decode_outcome;
 use cluster::replication::ReplicatedFinding;
 use coordination::control_log::ControlLog;
 use domain::{FindingId, Text};
-use incidents::{Activity, Change, IncidentId, ResponseStep, Snapshot};
+use incidents::{IncidentId, Snapshot};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
@@ -65,7 +65,7 @@ impl PastRuns {
 
         let mut past = Self::default();
         for incident in &snapshot.list.incidents {
-            for run in runs_in_history(snapshot, incident.id) {
+            for run in incident.details.runs.iter().filter_map(|run| RunId::parse(run)) {
                 // The run keeps counting here after its finding has moved away or expired.
                 past.claim(incident.id, &run);
                 runs.insert(run);
@@ -102,15 +102,6 @@ pub(super) fn runs_in_log(log: &ControlLog) -> Vec<Text> {
     log.runs().all().keys().cloned().chain(outcomes.map(|outcome| outcome.run)).collect()
 }
 
-fn runs_in_history(snapshot: &Snapshot, incident: IncidentId) -> impl Iterator<Item = RunId> {
-    snapshot.history(incident).into_iter().filter_map(|item| match item.activity {
-        Activity::Change(Change::Response { run, step: ResponseStep::Started, .. }) => {
-            RunId::parse(&run)
-        }
-        _ => None,
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -128,7 +119,13 @@ mod tests {
     }
 
     fn snapshot(findings: &[ReplicatedFinding]) -> Snapshot {
-        Snapshot::new(findings, &Filings::default(), Records::default(), Stamp::default())
+        incidents::Derivation::new(
+            findings,
+            &Filings::default(),
+            Records::default(),
+            Stamp::default(),
+        )
+        .into_snapshot()
     }
 
     fn after_first_run(snapshot: &Snapshot) -> PastRuns {

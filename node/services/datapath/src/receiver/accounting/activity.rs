@@ -11,7 +11,7 @@ use super::arrivals::{EventKind, LogType};
 use super::{RejectReason, Tally};
 use domain::entity::hash_bytes;
 use domain::event::Origin;
-use domain::{EventClass, Timestamp};
+use domain::{EventClass, MemoryBudget, Timestamp};
 use formatting::visible;
 use pipeline::recognition::is_routine;
 use serde::{Deserialize, Serialize};
@@ -23,11 +23,14 @@ const FILE_PREFIX: &str = "file:";
 /// The prefix of the name of a host whose records arrive through a listener, stream or API key.
 pub const HOST_PREFIX: &str = "host:";
 
-/// Sources of all kinds. Their reports must fit into one frame.
-pub const MAX_TRACKED_SOURCES: usize = 4_000;
+/// The places for sources of all kinds. Their compressed reports must fit into one frame.
+const MAX_SOURCES: usize = 32_000;
 
-/// The files and hosts of one sender, which chooses their names.
-pub const MAX_PER_SENDER: usize = 1_000;
+/// The places for the files and hosts of one sender, which chooses their names.
+pub(super) const MAX_PER_SENDER: usize = 24_000;
+
+/// A name takes one place for every so many bytes.
+const BYTES_PER_PLACE: usize = 64;
 
 /// Senders, which only administrators can create. Files and hosts cannot take their places.
 const MAX_SENDERS: usize = 1_000;
@@ -47,6 +50,33 @@ const RATE_WINDOW_SECS: f64 = 600.0;
 
 /// The shortest time over which a rate is averaged, so that a first request is not a spike.
 const MIN_RATE_SECS: f64 = 10.0;
+
+/// The places for watched sources, which follow the memory budget.
+#[derive(Clone, Copy, Debug)]
+pub struct SourceLimits {
+    pub total: usize,
+    pub per_sender: usize,
+}
+
+impl SourceLimits {
+    pub fn new(memory: MemoryBudget) -> Self {
+        Self {
+            total: memory.scale(MAX_SOURCES).max(4 * MAX_SENDERS),
+            per_sender: memory.scale(MAX_PER_SENDER),
+        }
+    }
+
+    /// Returns the places that the source with this name takes.
+    pub const fn places(name: &str) -> usize {
+        name.len().div_ceil(BYTES_PER_PLACE)
+    }
+}
+
+impl Default for SourceLimits {
+    fn default() -> Self {
+        Self::new(MemoryBudget::default())
+    }
+}
 
 /// Counts of records, without duplicates.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -176,19 +206,23 @@ struct SenderActivity {
     own: Window,
     /// Its files and hosts, by name.
     parts: BTreeMap<String, Window>,
+    /// The places that they take.
+    places: usize,
     log_types: BTreeMap<LogType, Timestamp>,
     over_limit_at: Option<Timestamp>,
 }
 
 impl SenderActivity {
     /// Returns the window of a file or host, unless it is new and there is no `room`.
-    fn part(&mut self, name: String, room: &mut usize, now: Timestamp) -> Option<&mut Window> {
+    fn part(&mut self, name: String, room: &mut Room, now: Timestamp) -> Option<&mut Window> {
         if !self.parts.contains_key(&name) {
-            if *room == 0 || self.parts.len() >= MAX_PER_SENDER {
+            let places = SourceLimits::places(&name);
+            if places > room.free || self.places + places > room.limits.per_sender {
                 self.over_limit_at = Some(now);
                 return None;
             }
-            *room -= 1;
+            room.free -= places;
+            self.places += places;
         }
         Some(self.parts.entry(name).or_default())
     }
@@ -249,15 +283,25 @@ pub fn dated_series(path: &str) -> &str {
 }
 
 #[derive(Default)]
+struct Room {
+    limits: SourceLimits,
+    /// The places that files and hosts can take until the next expiry.
+    free: usize,
+}
+
+#[derive(Default)]
 pub(super) struct Activity {
     senders: BTreeMap<String, SenderActivity>,
-    /// The files and hosts that can be added until the next expiry.
-    room: usize,
+    room: Room,
     expired_at: Timestamp,
     known_kinds: BTreeMap<EventKind, LogType>,
 }
 
 impl Activity {
+    pub const fn set_limits(&mut self, limits: SourceLimits) {
+        self.room.limits = limits;
+    }
+
     /// Counts a request for its file, or else for its sender and the hosts in its records.
     pub fn record(
         &mut self,
@@ -332,13 +376,14 @@ impl Activity {
     fn expire(&mut self, now: Timestamp) {
         self.senders.retain(|_, sender| {
             sender.parts.retain(|_, window| window.expire(now));
+            sender.places = sender.parts.keys().map(|name| SourceLimits::places(name)).sum();
             sender.log_types.retain(|_, at| now.since(*at) < WINDOW_SECS);
             sender.over_limit_at.take_if(|at| now.since(*at) >= WINDOW_SECS);
             sender.own.expire(now) || !sender.parts.is_empty()
         });
 
-        let parts: usize = self.senders.values().map(|sender| sender.parts.len()).sum();
-        self.room = MAX_TRACKED_SOURCES - MAX_SENDERS - parts;
+        let taken: usize = self.senders.values().map(|sender| sender.places).sum();
+        self.room.free = self.room.limits.total.saturating_sub(MAX_SENDERS + taken);
         self.expired_at = now;
     }
 
@@ -411,7 +456,7 @@ mod tests {
     #[test]
     fn one_sender_cannot_use_up_the_limit() {
         let mut activity = Activity::default();
-        (0..MAX_TRACKED_SOURCES).for_each(|n| send(&mut activity, "send:a", &n.to_string()));
+        (0..MAX_SOURCES).for_each(|n| send(&mut activity, "send:a", &n.to_string()));
         send(&mut activity, "send:b", "late");
         let report = activity.report(NOW);
         assert_eq!(report.sources.len(), MAX_PER_SENDER + 2);

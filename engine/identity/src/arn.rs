@@ -1,14 +1,15 @@
 //! Reads the Amazon Resource Names (ARNs) by which AWS logs name users and roles.
 
+/// The kind of identity that an ARN names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PrincipalKind {
+pub enum PrincipalKind {
     User,
     Role,
 }
 
 /// The user or role that an ARN stands for.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct PrincipalArn<'a> {
+pub struct PrincipalArn<'a> {
     /// The number of the AWS account.
     account: &'a str,
     pub kind: PrincipalKind,
@@ -41,7 +42,7 @@ impl<'a> PrincipalArn<'a> {
 }
 
 /// Returns the name of the user, role or root user, if `text` is the ARN of one.
-pub(super) fn principal_name(text: &str) -> Option<&str> {
+pub(crate) fn principal_name(text: &str) -> Option<&str> {
     if text.starts_with("arn:") && text.ends_with(":root") {
         return Some("root");
     }

@@ -1,0 +1,123 @@
+//! Follows an intrusion from the log to its ticket and its response.
+
+use crate::noise::{INTRUDER, break_in, guesses, send};
+use crate::support::mock::MockService;
+use crate::support::queries::items;
+use crate::support::scenarios::incident_pages::Page;
+use crate::support::scenarios::ingest::Site;
+use crate::support::session::between;
+use serde_json::{Value, json};
+
+/// A Jira that finds issues by their label. It accepts `issue BODY` and `comment KEY BODY`.
+fn jira(service: &MockService, head: &str, body: &str) -> (u16, String) {
+    let path = head.split(' ').nth(1).unwrap_or_default();
+    let issues = issues(service);
+    if path.ends_with("/search/jql") {
+        let label = between(body, "labels = \\\"", "\\");
+        let found = issues.iter().position(|issue| issue.contains(label));
+        let found = found.map(|index| json!({ "key": format!("SOC-{}", index + 1) }));
+        (200, json!({ "issues": Vec::from_iter(found) }).to_string())
+    } else if path.ends_with("/myself") {
+        (200, json!({ "accountId": "ann" }).to_string())
+    } else if path.ends_with("/comment") {
+        service.accept(&format!("comment {} {body}", between(path, "issue/", "/")));
+        (201, "{}".into())
+    } else {
+        service.accept(&format!("issue {body}"));
+        (201, json!({ "key": format!("SOC-{}", issues.len() + 1) }).to_string())
+    }
+}
+
+fn issues(jira: &MockService) -> Vec<String> {
+    jira.accepted().into_iter().filter(|message| message.starts_with("issue ")).collect()
+}
+
+fn add_jira(site: &Site) -> MockService {
+    let tickets = MockService::http(jira);
+    let account = "--project SOC --user ann@a.example --token secret";
+    site.cluster.add(&format!("tickets jira http://{} {account} --plain", tickets.address));
+    site.cluster.settle();
+    tickets
+}
+
+/// Publishes a playbook without a success estimate, which posts its `__address__` to `firewall`.
+fn add_blocking(site: &Site, firewall: &MockService) {
+    let cluster = &site.cluster;
+    let request =
+        json!({ "type": "http-api", "command": "POST / HTTP/1.1", "content": "__address__:value" });
+    cluster.set_up_responses("");
+    cluster.add_playbook("block", 0.9, &request, firewall);
+
+    let path = cluster.dir().join("playbook.json");
+    let mut playbook: Value = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
+    playbook["modified"] = json!("2026-01-06T08:00:00.000Z");
+    playbook.as_object_mut().unwrap().remove("playbook_extensions");
+    std::fs::write(&path, playbook.to_string()).unwrap();
+    cluster.run("playbook publish playbook.json");
+    cluster.run("playbook activate block 2");
+    cluster.settle();
+}
+
+#[test]
+fn ticket_leads_to_the_incident_its_victim_and_the_block() {
+    let site = Site::start();
+    let cluster = &site.cluster;
+    let tickets = add_jira(&site);
+    let firewall = MockService::recorder();
+    add_blocking(&site, &firewall);
+
+    send(&site, &break_in());
+    cluster.settle();
+
+    let [ticket] = &issues(&tickets)[..] else { panic!("{:#?}", tickets.accepted()) };
+    for fact in ["Attacker: ", INTRUDER, "Victim: ", "db1", "Compromised: ", "Step 1: "] {
+        assert!(ticket.contains(fact), "no {fact} in {ticket}");
+    }
+    let link = format!("/incidents/{}", between(ticket, "/incidents/", "\""));
+    let ann = cluster.sign_in(1, "ann", "admin");
+    let html = ann.wait_for(&link, "SOC-1 (tickets)");
+    let page = Page { session: &ann, id: link.replace("/incidents/", ""), html };
+    assert_eq!(cluster.get(2, &format!("/api/v1{link}"))["tickets"], json!({ "tickets": "SOC-1" }));
+
+    let victim = between(between(page.panel("parties"), "Victim", "</dd>"), "href=\"", "\"");
+    ann.wait_for(&victim.replace("&amp;", "&"), &link);
+
+    // The victim is not offered as an address to block.
+    assert_eq!(page.panel("respond").matches("value.__address__").count(), 1);
+    let fields = ["finding", "playbook", "value.__address__"].map(|name| {
+        (name, between(page.panel("respond"), &format!("name=\"{name}\" value=\""), "\""))
+    });
+    ann.submit("respond", &[&fields[..], &[("act", "run")]].concat());
+    firewall.wait_for(INTRUDER);
+}
+
+#[test]
+fn escalation_by_an_analyst_and_reminders_update_one_ticket() {
+    let site = Site::start_with(|nodes| {
+        nodes.configure_all("[response_targets]\ncritical = { close_minutes = 1 }");
+    });
+    let cluster = &site.cluster;
+    let tickets = add_jira(&site);
+    send(&site, &guesses("45.0.0.9", "root", "gate1", 30));
+    cluster.settle();
+    let incidents = cluster.get(0, "/api/v1/incidents");
+    let [incident] = items(&incidents).collect::<Vec<_>>()[..] else { panic!("{incidents}") };
+    assert_eq!((&incident["severity"], tickets.accepted().len()), (&json!("Low"), 0));
+    let patch = |change: Value| {
+        let line = format!("PATCH /api/v1/incidents/{}", incident["id"].as_str().unwrap());
+        let (status, body) = cluster.request(1, &line, &change);
+        assert_eq!(status, 200, "{body}");
+    };
+
+    patch(json!({ "severity": "high" }));
+    tickets.wait_for("High: ");
+    patch(json!({ "severity": "critical" }));
+    tickets.wait_for("Critical (was high)");
+    tickets.wait_for("Target to close");
+    patch(json!({ "status": "closed" }));
+    tickets.wait_for("Closed: ");
+    cluster.settle();
+
+    let all = tickets.accepted();
+    assert!(all[1..].iter().all(|message| message.starts_with("comment SOC-1 ")), "{all:#?}");
+}
