@@ -15,7 +15,7 @@ from suite import page
 from suite.context import REPOSITORY, Context, SectionError
 
 SECTIONS = """machine real-logs recordings captures campaigns tabular noise forecasts speed sigma
-    reading memory archive failover idle api containment chaos""".split()
+    reading memory archive failover idle year api containment chaos""".split()
 SCALABLE_SECTIONS = ["sigma", "reading", "archive"]
 
 

@@ -5,6 +5,7 @@ import shutil
 import socket
 import sys
 import time
+import tomllib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -26,6 +27,14 @@ class Node:
 
     def name(self) -> str:
         return extract(r"([\w-]+)\.toml", self.read("cmdline"))[1]
+
+    def config(self) -> Path:
+        file = extract(r"[^\0]+\.toml", self.read("cmdline"))[0]
+        return Path(f"/proc/{self.pid}/cwd").resolve() / file
+
+    def api_port(self) -> int:
+        listen = tomllib.loads(self.config().read_text())["listen"]
+        return int(listen.rpartition(":")[2]) + API_PORT_OFFSET
 
     def cpu_seconds(self) -> float:
         user, system = self.read("stat").rpartition(")")[2].split()[11:13]
