@@ -4,7 +4,6 @@
 use crate::ensemble::Ensemble;
 use crate::scorers::{Scorers, score_all};
 use domain::{DetectorKind, EventBatch, Verdict};
-use features::state::{self, StateEntry};
 use features::{EventContext, FeatureBatch, FeatureLimits, Featurizer};
 use models::bundle::Bundle;
 use models::calibration::Budget;
@@ -35,18 +34,6 @@ impl Engine {
             rules,
             ensemble: Ensemble::new(budget),
         }
-    }
-
-    /// Returns the entity state that changed since the last call; see [`Featurizer::take_changed`].
-    /// Detectors have none to add: the sequence detector can recompute its state from each
-    /// entity's recent events, which the featurizer stores.
-    pub fn take_changed(&mut self) -> Vec<StateEntry> {
-        self.featurizer.take_changed()
-    }
-
-    /// Restores a state entry from another engine. An invalid entry changes nothing.
-    pub fn restore(&mut self, entry: &StateEntry) -> Result<(), state::Error> {
-        self.featurizer.restore(entry)
     }
 
     /// Analyzes the events at the indices `rows`. `contexts` has the counts across all shards for

@@ -1,9 +1,9 @@
 //! Incremental checkpoints of entity state, with one entry per table row.
 //!
 //! Take the changed entries at each batch boundary and restore the newest version of each into
-//! empty tables, and the next event yields bit-identical features. Evictions are not recorded,
-//! because a full table evicts on its own. Lateness is tracked per source, not per entity, and is
-//! not checkpointed.
+//! empty tables, and the next event yields bit-identical features. An evicted row gets a
+//! *tombstone*, which deletes its entry, so that a checkpoint is no larger than the tables.
+//! Lateness is tracked per source, not per entity, and is not checkpointed.
 //!
 //! A *checkpoint* copies changed state, so that analysis can continue after a restart or on another
 //! node.
@@ -174,11 +174,19 @@ pub struct StateEntry {
     /// The ID of the owning entity. For cross-shard state, a mask of the [`groups`](group_bit)
     /// whose entities changed it since the last checkpoint.
     pub owner: u64,
-    /// The versioned, packed state.
+    /// The versioned, packed state. It is empty in a tombstone.
     pub bytes: Vec<u8>,
 }
 
 impl StateEntry {
+    pub(crate) const fn tombstone(kind: StateKind, id: EntryId) -> Self {
+        Self { site: id.site, kind: kind as u8, key: id.key, owner: id.owner, bytes: Vec::new() }
+    }
+
+    pub const fn is_tombstone(&self) -> bool {
+        self.bytes.is_empty()
+    }
+
     pub fn kind(&self) -> Result<StateKind, Error> {
         StateKind::from_u8(self.kind).ok_or(Error::UnknownKind(self.kind))
     }
@@ -230,12 +238,13 @@ pub(crate) fn encode_entry<S: Checkpointed>(id: EntryId, state: &S) -> StateEntr
     StateEntry { site: id.site, kind: S::KIND as u8, key: id.key, owner: id.owner, bytes }
 }
 
-/// Appends the entries of `table` that changed since its last checkpoint.
+/// Appends the entries of `table` that changed or were evicted since its last checkpoint.
 pub(crate) fn append_changed<S: Checkpointed + Default>(
     table: &mut StateTable<S>,
     entries: &mut Vec<StateEntry>,
 ) {
     table.take_changed(|id, state| entries.push(encode_entry(id, state)));
+    entries.extend(table.take_evicted().into_iter().map(|id| StateEntry::tombstone(S::KIND, id)));
 }
 
 /// Decodes and validates an entry's state.

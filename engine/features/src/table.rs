@@ -134,6 +134,8 @@ pub struct StateTable<V> {
     tracks_changes: bool,
     /// Slots changed since the last checkpoint, in order of first change.
     changed: Vec<u32>,
+    /// Entries evicted since the last checkpoint, at most `capacity`.
+    evicted: Vec<EntryId>,
 }
 
 impl<V: Default> StateTable<V> {
@@ -151,6 +153,7 @@ impl<V: Default> StateTable<V> {
             largest: 0,
             tracks_changes: false,
             changed: Vec::new(),
+            evicted: Vec::new(),
         }
     }
 
@@ -265,6 +268,13 @@ impl<V: Default> StateTable<V> {
         }
     }
 
+    /// Returns the entries that were evicted since the last call and have not returned.
+    pub fn take_evicted(&mut self) -> Vec<EntryId> {
+        let mut evicted = std::mem::take(&mut self.evicted);
+        evicted.retain(|id| !self.contains_at(id.site, id.key));
+        evicted
+    }
+
     fn record_change(&mut self, position: usize, owner: u64) {
         if !self.tracks_changes {
             return;
@@ -306,6 +316,10 @@ impl<V: Default> StateTable<V> {
             self.index.remove(&old_key);
             self.cohort_counts[usize::from(old.cohort)] -= 1;
             self.losses.evicted += 1;
+            // The first evictions include those of the entries that the last checkpoint has.
+            if self.tracks_changes && self.evicted.len() < self.capacity {
+                self.evicted.push(EntryId { site: old.site, key: old.key, owner: old.owner });
+            }
             // A lookup applies the current site's salt, which cancels the one applied here.
             evict(old_key ^ site.salt(), old.value);
             position

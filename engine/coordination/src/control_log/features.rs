@@ -92,6 +92,7 @@ pub enum Feature {
     Tickets,
     SettledIncidents,
     ManyProfileKeys,
+    StateTombstones,
 }
 
 impl Feature {
@@ -140,7 +141,8 @@ impl Feature {
             | Self::Observations
             | Self::Tickets
             | Self::SettledIncidents
-            | Self::ManyProfileKeys => 5,
+            | Self::ManyProfileKeys
+            | Self::StateTombstones => 5,
         })
     }
 
@@ -198,6 +200,7 @@ impl fmt::Display for Feature {
             Self::Tickets => "the ticket numbers of incidents",
             Self::SettledIncidents => "settled incidents",
             Self::ManyProfileKeys => "erasures of more than 96 profiles",
+            Self::StateTombstones => "deletions from checkpoints",
             Self::ManyUsers => "more than 256 users",
         })
     }

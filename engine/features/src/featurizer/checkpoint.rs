@@ -11,7 +11,7 @@
 use super::Featurizer;
 use crate::source_state::SourceState;
 use crate::state::{Error, StateEntry, StateKind, append_changed, decode_entry, encode_entry};
-use crate::table::EntryId;
+use crate::table::{EntryId, Table as _};
 
 impl Featurizer {
     /// Returns the entries that changed since the last call, each owned by its entity. Call this at
@@ -20,6 +20,12 @@ impl Featurizer {
         let mut entries = Vec::new();
         append_changed(&mut self.hot, &mut entries);
 
+        // The compact state must take the place of each full state that is deleted.
+        for evicted in entries.iter().filter(|entry| entry.is_tombstone()) {
+            self.compact.set_site(evicted.site);
+            self.compact.mark(evicted.key, 0);
+        }
+
         // An entity that became hot again is emitted from the hot table.
         let hot = &self.hot;
         self.compact.take_changed(|id, state| {
@@ -27,6 +33,9 @@ impl Featurizer {
                 entries.push(encode_entry(EntryId { owner: id.key, ..id }, state));
             }
         });
+
+        let evicted = self.compact.take_evicted().into_iter();
+        entries.extend(evicted.map(|id| StateEntry::tombstone(StateKind::Compact, id)));
 
         append_changed(&mut self.pairs, &mut entries);
         append_changed(&mut self.ports_on_host, &mut entries);

@@ -91,7 +91,10 @@ struct Harness {
 
 impl Harness {
     fn new() -> Self {
-        let limits = FeatureLimits { hot: 1_000, compact: 1_000 };
+        Self::with_limits(FeatureLimits { hot: 1_000, compact: 1_000 })
+    }
+
+    fn with_limits(limits: FeatureLimits) -> Self {
         let featurizer = Featurizer::new(limits);
         let mut harness = Self {
             featurizer,
@@ -118,6 +121,7 @@ impl Harness {
             .collect();
         let count = taken.len();
         self.checkpoint.extend(taken.into_iter().map(|p| ((p.kind, p.key), p)));
+        self.checkpoint.retain(|_, entry| !entry.is_tombstone());
         count
     }
 
@@ -195,6 +199,28 @@ proptest! {
         }
         batches.iter().for_each(|b| drop(other.process(b)));
     }
+}
+
+#[test]
+fn checkpoint_is_no_larger_than_the_tables() {
+    let count = |harness: &Harness, kind: StateKind| {
+        harness.checkpoint.values().filter(|entry| entry.kind == kind as u8).count()
+    };
+    let mut first = Harness::with_limits(FeatureLimits { hot: 2, compact: 4 });
+    for source in 0..6 {
+        first.process(&batches(&[(0, source, 1, 0, 1, 1)])[0]);
+        first.take_checkpoint();
+    }
+    assert_eq!((count(&first, StateKind::Source), count(&first, StateKind::Compact)), (2, 2));
+
+    // A node with smaller tables evicts while it restores, and keeps the compact state.
+    let mut second = Harness::with_limits(FeatureLimits { hot: 1, compact: 4 });
+    second.checkpoint = first.checkpoint.clone();
+    for entry in first.checkpoint.values().filter(|entry| entry.kind <= StateKind::Compact as u8) {
+        second.featurizer.restore(entry).unwrap();
+    }
+    second.take_checkpoint();
+    assert_eq!((count(&second, StateKind::Source), count(&second, StateKind::Compact)), (1, 3));
 }
 
 #[test]

@@ -40,7 +40,7 @@ pub struct EntityState {
     /// The ID of the entity that the entry belongs to or, for state that spans shards, a mask of
     /// the entity groups that have changed it.
     pub owner: u64,
-    /// The state, encoded by the `features` crate.
+    /// The state, encoded by the `features` crate. Writing an empty one deletes the entry.
     pub bytes: Vec<u8>,
 }
 
@@ -96,12 +96,18 @@ pub(crate) fn write(
         let sealed = record::seal_bytes(VERSION, &key_bytes(state.key()), &value);
 
         // Overwrite first, and put the old entry back if it turns out to be newer.
-        let newer_existing = match table.insert(state.key(), sealed.as_slice())? {
+        let old = if state.bytes.is_empty() {
+            table.remove(state.key())?
+        } else {
+            table.insert(state.key(), sealed.as_slice())?
+        };
+        let newer_existing = match &old {
             Some(old) if decode(state.key(), old.value())?.stamp() > state.stamp() => {
                 Some(old.value().to_vec())
             }
             _ => None,
         };
+        drop(old);
         if let Some(newer) = newer_existing {
             table.insert(state.key(), newer.as_slice())?;
         }

@@ -191,7 +191,11 @@ impl CheckpointReplicator {
         let group_workloads = workloads_by_group(&shard_workloads);
 
         let mut states: BTreeMap<u32, Vec<EntityState>> = BTreeMap::new();
+        let withholds_tombstones = self.view.lacks(Feature::StateTombstones);
         let mut add = |workload: u32, entry: StateEntry| {
+            if withholds_tombstones && entry.is_tombstone() {
+                return;
+            }
             let Some(epoch) = delta.owned.get(&workload).copied() else { return };
             let StateEntry { kind, key, owner, bytes, .. } = entry;
             // The store assigns the sequence number.
@@ -312,6 +316,17 @@ fn workloads_by_group(shard_workloads: &[Option<u32>]) -> Vec<BTreeSet<u32>> {
     (0..GROUPS as u64).map(workloads).collect()
 }
 
+/// The entries that have yet to be sent to a replica.
+enum Remaining<'a> {
+    InMemory(&'a [EntityState]),
+    /// The arguments of [`CheckpointStore::read_part`]. A site's whole state takes hundreds of
+    /// megabytes, so it is read one part at a time.
+    Stored {
+        since: Option<CheckpointVersion>,
+        after: Option<(u8, u64)>,
+    },
+}
+
 /// A client that sends checkpoints to one replica, one message at a time.
 struct ReplicaClient {
     transport: Arc<Transport>,
@@ -357,6 +372,31 @@ impl ReplicaClient {
         Ok(version)
     }
 
+    /// Takes the entries of the next part from `remaining`, and returns whether it is the last.
+    async fn next_part(
+        &self,
+        workload: u32,
+        remaining: &mut Remaining<'_>,
+    ) -> Result<(Vec<EntityState>, bool), String> {
+        match remaining {
+            Remaining::InMemory(states) => {
+                let (part, rest) = states.split_at(part_len(states));
+                *states = rest;
+                Ok((part.to_vec(), rest.is_empty()))
+            }
+            Remaining::Stored { since, after } => {
+                let since = *since;
+                let from = *after;
+                let read = move |store: &CheckpointStore| store.read_part(workload, from, since);
+                let read = self.checkpoints.run_blocking(read).await;
+                let part = read.map_err(|error| error.to_string())?;
+                let part = part.map_err(|error| error.to_string())?;
+                *after = part.states.last().map(|state| (state.kind, state.key));
+                Ok((part.states, part.last))
+            }
+        }
+    }
+
     /// Sends the entries that a replica at the version `since` lacks, and returns its new version.
     async fn send_since(
         &self,
@@ -368,24 +408,18 @@ impl ReplicaClient {
         // Sequence numbers hold only within an epoch. A replica in another one gets the full state,
         // which 0 stands for.
         let after = if since.epoch == epoch { since.sequence.min(sequence) } else { 0 };
-        let states = if since == local.version {
-            Arc::default()
+        let mut remaining = if since == local.version {
+            Remaining::InMemory(&[])
         } else if after > 0 && after + 1 == sequence && !local.states.is_empty() {
-            // The replica lacks only the latest delta, which is still in memory.
-            Arc::clone(&local.states)
+            // The replica lacks only the latest delta.
+            Remaining::InMemory(&local.states)
         } else {
-            let read = move |store: &CheckpointStore| store.changes_after(workload, epoch, after);
-            let read =
-                self.checkpoints.run_blocking(read).await.map_err(|error| error.to_string())?;
-            Arc::new(read.map_err(|error| error.to_string())?)
+            let since = (after > 0).then_some(CheckpointVersion { epoch, sequence: after });
+            Remaining::Stored { since, after: None }
         };
 
-        let mut rest = states.as_slice();
         loop {
-            let (chunk, others) = rest.split_at(part_len(rest));
-            rest = others;
-            let last = rest.is_empty();
-            let states = chunk.to_vec();
+            let (states, last) = self.next_part(workload, &mut remaining).await?;
             let part = CheckpointPart { workload, epoch, after, sequence, last, states };
             let message = DataRequest::Checkpoint(Box::new(part));
 

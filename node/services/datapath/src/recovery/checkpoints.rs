@@ -6,6 +6,9 @@
 //! entries. The newest state of each entry wins regardless of arrival order. The epoch is a fencing
 //! token: writes from an older one are ignored.
 //!
+//! An empty entry deletes the stored one. Deletions are not stored, so a replica that misses one
+//! keeps the entry until it is pruned, or until that node owns the workload and evicts it.
+//!
 //! Nothing is fsynced before the next verdict commit, because a loss costs only freshness.
 //!
 //! An *entry* is one value that detection has learned about an entity, identified by kind and key.
@@ -184,8 +187,7 @@ impl CheckpointStore {
     /// sites. The entries keep their older epochs, so whatever the site writes replaces them.
     pub fn adopt_shared(&self, site: u32) -> Result<(), Error> {
         for workload in self.versions().into_keys().filter(|workload| *workload < WORKLOADS) {
-            // The changes after checkpoint 0 are all entries, whatever the epoch.
-            let mut states = self.changes_after(workload, 0, 0)?;
+            let mut states = self.all_states(workload)?;
             for state in &mut states {
                 state.workload = site;
             }
@@ -272,19 +274,9 @@ impl CheckpointStore {
         Ok(self.version(part.workload))
     }
 
-    /// Returns the entries changed after checkpoint `after` of `epoch`, or all if `after` is 0.
-    pub fn changes_after(
-        &self,
-        workload: u32,
-        epoch: u64,
-        after: u64,
-    ) -> Result<Vec<EntityState>, Error> {
+    fn all_states(&self, workload: u32) -> Result<Vec<EntityState>, Error> {
         let mut states = Vec::new();
-        self.store.view()?.for_each_entity(workload, |state| {
-            if after == 0 || state.stamp() > (epoch, after) {
-                states.push(state);
-            }
-        })?;
+        self.store.view()?.for_each_entity(workload, |state| states.push(state))?;
         Ok(states)
     }
 

@@ -20,7 +20,7 @@ fn open(dir: &tempfile::TempDir) -> CheckpointStore {
 }
 
 fn stamps(checkpoints: &CheckpointStore) -> Vec<(u64, (u64, u64))> {
-    let all = checkpoints.changes_after(7, 0, 0).unwrap();
+    let all = checkpoints.all_states(7).unwrap();
     all.iter().map(|s| (s.key, s.stamp())).collect()
 }
 
@@ -42,7 +42,7 @@ fn version_advances_only_on_complete_contiguous_checkpoint() {
     assert_eq!(checkpoints.apply_remote(&part(4, 2, 4, true, &[1])).unwrap(), version(4, 4));
     assert_eq!(checkpoints.apply_remote(&part(4, 0, 2, true, &[1])).unwrap(), version(4, 4));
     assert_eq!(stamps(&checkpoints)[0], (1, (4, 4)));
-    let after = checkpoints.changes_after(7, 4, 2).unwrap();
+    let after = checkpoints.read_part(7, None, Some(version(4, 2))).unwrap().states;
     assert_eq!(after.iter().map(|s| s.key).collect::<Vec<_>>(), [1]);
     drop(checkpoints);
     assert_eq!(open(&dir).versions(), BTreeMap::from([(7, version(4, 4))]));
@@ -60,6 +60,19 @@ fn oversized_state_is_counted_and_left_out() {
     checkpoints.append(7, 4, &mut states).unwrap();
     assert_eq!(stamps(&checkpoints), [(1, (4, 2))]);
     assert_eq!(checkpoints.losses.total(Loss::EntityCheckpointEvicted), 1);
+}
+
+#[test]
+fn tombstone_deletes_only_an_older_entry() {
+    let dir = tempfile::tempdir().unwrap();
+    let checkpoints = open(&dir);
+    checkpoints.apply_remote(&part(4, 0, 2, true, &[1, 2])).unwrap();
+    checkpoints.apply_remote(&part(4, 2, 4, true, &[2])).unwrap();
+
+    let mut late = part(4, 2, 3, true, &[1, 2, 3]);
+    late.states.iter_mut().for_each(|state| state.bytes.clear());
+    checkpoints.apply_remote(&late).unwrap();
+    assert_eq!(stamps(&checkpoints), [(2, (4, 4))]);
 }
 
 #[test]
