@@ -50,7 +50,7 @@ impl CommitBuilder {
         ledger: Vec<LedgerEntry>,
         name: impl Fn(SourceId) -> String,
     ) -> Result<Commit, Error> {
-        let is_streaming = self.reporting == ReportingMode::Streaming;
+        let is_streaming = self.reporting != ReportingMode::AtEnd;
 
         // A finite run stores no positions to resume from, so only its last commit is synced.
         let mut commit = Commit { durable: is_streaming || record.is_last, ..Commit::default() };

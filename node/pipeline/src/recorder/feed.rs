@@ -85,6 +85,8 @@ pub enum ReportingMode {
     AtEnd,
     /// When a finding is created, becomes more severe or matches another rule, or its hour ends.
     Streaming,
+    /// Never, as on a node without a findings file. The feed then retains nothing.
+    Unreported,
 }
 
 /// The findings and examples that a run retains for its report.
@@ -139,6 +141,10 @@ impl ChangeFeed {
 
     /// Applies a record and returns its changes. Call [`Self::forget`] afterwards.
     pub fn changes<'a>(&'a mut self, record: &'a DetectionRecord) -> Vec<FindingChange<'a>> {
+        if self.reporting == ReportingMode::Unreported {
+            return Vec::new();
+        }
+
         self.retain(record);
         if self.reporting == ReportingMode::AtEnd {
             return Vec::new();
@@ -198,6 +204,23 @@ impl ChangeFeed {
             self.retained.findings.remove(&finding.id);
             self.retained.filings.remove(&finding.id);
             self.reported.remove(&finding.id);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unreported_feed_retains_nothing() {
+        let filings = [(FindingId(1), domain::Filing::default())].into();
+        let record = DetectionRecord { filings, ..DetectionRecord::default() };
+
+        for (mode, retained) in [(ReportingMode::Streaming, 1), (ReportingMode::Unreported, 0)] {
+            let mut feed = ChangeFeed::new(mode);
+            feed.changes(&record);
+            assert_eq!(feed.take_report_data().filings.len(), retained, "{mode:?}");
         }
     }
 }

@@ -110,7 +110,9 @@ impl VerdictWriter {
             region: view.region(),
             clock: Some(clock.clone()),
         };
-        let commits = CommitBuilder::new(ReportingMode::Streaming, writers(output), hours);
+        let reporting =
+            if output.is_some() { ReportingMode::Streaming } else { ReportingMode::Unreported };
+        let commits = CommitBuilder::new(reporting, writers(output), hours);
 
         let finding_latency = Latencies::default();
         // Create the series, so that it is exported before the first observation.
