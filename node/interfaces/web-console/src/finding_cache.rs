@@ -302,7 +302,8 @@ struct CacheState {
     /// The changes since the last sort or reload began. A reload may have read an older state of
     /// these findings, so it applies them again.
     pending: BTreeMap<FindingId, Arc<ReplicatedFinding>>,
-    last_used: Duration,
+    /// `None` until the first page has used the cache.
+    last_used: Option<Duration>,
     /// The number of times that the cache was invalidated.
     generation: u64,
     /// The latest snapshot of this generation, with the time at which it was last confirmed.
@@ -415,12 +416,14 @@ impl FindingCache {
     /// Applies changed findings, or drops the cache if it has been idle.
     pub fn apply_changes(&self, records: &[ReplicatedFinding], now: Duration) {
         let mut state = lock(&self.state);
-        if now.saturating_sub(state.last_used) > IDLE_TIMEOUT {
+        if state.last_used.is_some_and(|used| now.saturating_sub(used) > IDLE_TIMEOUT) {
             let CacheState { last_used, generation, .. } = *state;
             *state = CacheState { last_used, generation, ..CacheState::default() };
             return;
         }
 
+        // The first use loads all findings, so no change needs to be kept before it.
+        let records = if state.last_used.is_some() { records } else { &[] };
         for record in records {
             let record = Arc::new(record.clone());
             if let Some(all) = &mut state.all {
@@ -555,7 +558,7 @@ impl Console {
         let now = self.now();
         let previous = {
             let mut state = lock(&cache.state);
-            state.last_used = now;
+            state.last_used = Some(now);
             state.published.clone().filter(|(at, _)| now < *at + MAX_SNAPSHOT_AGE)
         };
 
@@ -568,5 +571,25 @@ impl Console {
             None => refresh.await,
         };
         refreshed.map_err(|error| Error::Unexpected(error.to_string()))?
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn changes_are_kept_only_once_the_console_is_used() {
+        let finding =
+            incidents::manual::finding("Lost laptop", Severity::Low, Timestamp::default());
+        let changes = [finding.unwrap()];
+        let cache = FindingCache::default();
+
+        cache.apply_changes(&changes, Duration::ZERO);
+        assert!(lock(&cache.state).pending.is_empty());
+
+        lock(&cache.state).last_used = Some(Duration::ZERO);
+        cache.apply_changes(&changes, Duration::ZERO);
+        assert_eq!(lock(&cache.state).pending.len(), 1);
     }
 }
