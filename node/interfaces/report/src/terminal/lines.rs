@@ -89,10 +89,11 @@ impl TextPage {
         self.write_wrapped(&first, INDENT, title, BOLD);
     }
 
-    /// Writes a labelled line of an incident.
+    /// Writes a labelled line of an incident. A long label extends to the left.
     pub(super) fn field(&mut self, name: &str, text: &str) {
-        let first =
-            format!("{}{}", " ".repeat(INDENT), self.paint(DIM, &format!("{name:<LABEL_WIDTH$}")));
+        let label = format!("{:<LABEL_WIDTH$}", format!("{name} "));
+        let indent = " ".repeat((INDENT + LABEL_WIDTH).saturating_sub(label.len()));
+        let first = indent + &self.paint(DIM, &label);
         self.write_wrapped(&first, INDENT + LABEL_WIDTH, text, "");
     }
 
@@ -150,7 +151,16 @@ pub(super) fn shorten(text: &str, max: usize) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{shorten, wrap};
+    use super::{TextPage, shorten, wrap};
+
+    #[test]
+    fn long_label_stays_apart_from_its_aligned_text() {
+        let mut page = TextPage { out: String::new(), colour: false, width: 80 };
+        page.field("victim", "web1");
+        page.field("compromised", "ann");
+        let expected = ["               victim    web1", "             compromised ann"];
+        assert_eq!(Vec::from_iter(page.finish().lines()), expected);
+    }
 
     #[test]
     fn lines_break_between_words_only() {
