@@ -25,6 +25,14 @@ class Node:
     def read(self, file: str) -> str:
         return Path(f"/proc/{self.pid}/{file}").read_text()
 
+    def is_running(self) -> bool:
+        """A killed node holds its files until the last of its threads has ended."""
+        try:
+            status = self.read("status")
+        except (FileNotFoundError, ProcessLookupError):
+            return False
+        return "(zombie)" not in status or extract(r"Threads:\s*(\d+)", status)[1] != "1"
+
     def name(self) -> str:
         return extract(r"([\w-]+)\.toml", self.read("cmdline"))[1]
 

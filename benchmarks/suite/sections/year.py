@@ -1,34 +1,50 @@
-"""Loads a year of findings, and then times triage, a new incident and a restart."""
+"""Loads a year of findings, and times triage, incidents and a restart on one node and three."""
 
 import json
 import os
 import signal
 import threading
 import time
+import tomllib
 from collections.abc import Callable, Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 from http import HTTPStatus
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
 from statistics import quantiles
 from typing import Any
 
 from suite.cluster import Node, up
-from suite.context import TIMEOUT_SECONDS, Context, SectionError
+from suite.context import TIMEOUT_SECONDS, Argument, Context, SectionError
 from suite.page import Table, at_most
 from suite.timing import timed
 
-LAYOUTS = {"One node": "--regions eu", "Three nodes": "--nodes 1"}
+ADDED_REGIONS = ["us", "ap"]
 WEEK_SECONDS = 7 * 86_400
 WEEKS = 52
 # An incident of background lasts a week, and settles a week later.
 UNSETTLED_WEEKS = 2
+# The time for a node to save the entity state of the last days, which it received at once.
+CATCH_UP_SECONDS = 30
+BREAK_INS = 40
 HOSTS = 5_000
 EXPOSED_HOSTS = 50
 GUESSED_ACCOUNTS = "root admin test guest oracle postgres ubuntu user pi ftp".split()
+
+CONFIG = """
+cluster = "dev"
+region = "{region}"
+name = "{name}"
+listen = "{listen}"
+data = "{name}"
+seeds = ["{seed}"]
+votes = true
+tls = {{ authorities = "ca.pem", certificate = "{name}.pem", key = "{name}.key" }}
+"""
 
 # The measures, each with its goal and its format.
 GOALS = {
@@ -118,6 +134,8 @@ def load_year(context: Context, api: Api, findings: int) -> None:
         context.watchfire("send --site eu --quiet", log)
         log.unlink()
 
+    time.sleep(context.size(CATCH_UP_SECONDS, quick=0))
+
 
 @contextmanager
 def webhook(context: Context) -> Iterator[list[str]]:
@@ -141,10 +159,11 @@ def webhook(context: Context) -> Iterator[list[str]]:
             yield messages
         finally:
             server.shutdown()
+        context.watchfire("notify remove cases")
 
 
-def time_triage(context: Context, api: Api) -> list[float]:
-    """Returns the times to comment on, to close and to announce new incidents."""
+def time_triage(context: Context, api: Api, first: int) -> list[float]:
+    """Returns the times to comment on, to close and to announce incidents from number `first`."""
 
     def announce(number: int) -> None:
         api.call("POST", "logs", break_in(number))
@@ -156,7 +175,7 @@ def time_triage(context: Context, api: Api) -> list[float]:
 
     comments, closings, announcements = [], [], []
     with webhook(context) as messages:
-        for number in range(1, context.size(41, quick=4)):
+        for number in range(first, first + context.size(BREAK_INS, quick=3)):
             announcements.append(timed(partial(announce, number)).wall)
             route = "incidents/" + api.call("GET", "incidents?limit=1")[0]["id"]
             comments.append(timed(partial(change, "POST", f"{route}/comments", {"text": "x"})).wall)
@@ -166,37 +185,86 @@ def time_triage(context: Context, api: Api) -> list[float]:
     return [*p95, max(announcements)]
 
 
-def time_restart(context: Context, api: Api, node: Node) -> float:
+def start_node(context: Context, running: ExitStack, config: Path) -> Node:
+    """Starts a node that runs until `running` is closed."""
+    log = running.enter_context(config.with_suffix(".log").open("a"))
+    command: list[Argument] = [context.binary, "node", "--config", config]
+    return Node(running.enter_context(context.spawn(command, stdout=log, stderr=log)).pid)
+
+
+def crash(context: Context, api: Api, running: ExitStack, node: Node) -> Node:
+    """Kills a node, and returns its successor once that accepts logs."""
     config = node.config()
     os.kill(node.pid, signal.SIGKILL)
-    wait_for("the node to end", lambda: not os.path.exists(f"/proc/{node.pid}"))
+    wait_for("the node to end", lambda: not node.is_running())
 
-    with (context.work / "restart.log").open("w") as log:
-        output = {"stdout": log, "stderr": log}
-        with context.spawn([context.binary, "node", "--config", config], **output) as process:
-            wait_for("the node to accept logs", lambda: api.call("POST", "logs", break_in(99)))
-            return Node(process.pid).cpu_seconds()
+    successor = start_node(context, running, config)
+    line = sshd(time.time(), "host0", "Failed password for root from 198.51.100.1 port 4000")
+
+    def accepts_logs() -> object:
+        if not successor.is_running():
+            raise SectionError(f"the node ended:\n{config.with_suffix('.log').read_text()[-2000:]}")
+        return api.call("POST", "logs", line)
+
+    wait_for("the node to accept logs", accepts_logs)
+    return successor
 
 
-def measure_layout(context: Context, layout: str) -> list[float]:
-    with up(context, layout) as nodes:
-        # This node analyzes the logs, so it also holds the evidence.
+def add_nodes(context: Context, running: ExitStack, founder: Node) -> list[Node]:
+    """Adds a voter in each further region, and waits until they have copied the year."""
+    folder = founder.config().parent
+    address = tomllib.loads(founder.config().read_text())["listen"]
+    host, _, port = address.rpartition(":")
+
+    nodes = []
+    for number, region in enumerate(ADDED_REGIONS, 1):
+        name = f"{region}-1"
+        context.watchfire(f"ca issue {name} --region {region} --folder", folder)
+        config = folder / f"{name}.toml"
+        listen = f"{host}:{int(port) + number}"
+        config.write_text(CONFIG.format(name=name, region=region, listen=listen, seed=address))
+        nodes.append(start_node(context, running, config))
+
+    def have_joined() -> bool:
+        return len(json.loads(context.watchfire("cluster members --output json"))) > len(nodes)
+
+    wait_for("the nodes to join", have_joined)
+    context.watchfire(f"cluster wait --all --timeout {TIMEOUT_SECONDS}s")
+    time.sleep(context.size(CATCH_UP_SECONDS, quick=0))
+    return nodes
+
+
+def measure_cluster(
+    context: Context, api: Api, running: ExitStack, nodes: list[Node]
+) -> tuple[list[float], Node]:
+    """Returns the values of `GOALS`, and the successor of the first node, which this kills.
+
+    That node analyzes the logs, so it also holds the evidence.
+    """
+    times = time_triage(context, api, first=len(nodes) * BREAK_INS)
+    memory = max(node.peak_megabytes() for node in nodes) / 1000
+    databases = nodes[0].config().with_suffix("").glob("*.redb")
+    disk = sum(database.stat().st_blocks * 512 for database in databases) / 1e9
+
+    successor = crash(context, api, running, nodes[0])
+    return [*times, memory, successor.cpu_seconds(), disk], successor
+
+
+def to_table(alone: list[float], together: list[float]) -> Table:
+    table = Table("year", ["Measure", "One node", "Three nodes", "Goal"])
+    for (name, (goal, form)), *values in zip(GOALS.items(), alone, together, strict=True):
+        table.add(name, *(at_most(value, goal, form) for value in values), form.format(goal))
+    return table
+
+
+def measure(context: Context) -> Iterator[Table]:
+    with up(context, "--regions eu") as nodes, ExitStack() as running:
         node = nodes["eu-1"]
         key = context.watchfire("access key benchmark --role admin").splitlines()[0]
         api = Api(node.api_port(), key)
 
         load_year(context, api, context.size(1_000_000, quick=5_000))
-        times = time_triage(context, api)
-        memory = max(node.peak_megabytes() for node in nodes.values()) / 1000
-        databases = (context.work / "watchfire-cluster/eu-1").glob("*.redb")
-        disk = sum(database.stat().st_blocks * 512 for database in databases) / 1e9
-        return [*times, memory, time_restart(context, api, node), disk]
-
-
-def measure(context: Context) -> Iterator[Table]:
-    results = [measure_layout(context, layout) for layout in LAYOUTS.values()]
-
-    table = Table("year", ["Measure", *LAYOUTS, "Goal"])
-    for (name, (goal, form)), values in zip(GOALS.items(), zip(*results, strict=True), strict=True):
-        table.add(name, *(at_most(value, goal, form) for value in values), form.format(goal))
-    yield table
+        alone, node = measure_cluster(context, api, running, [node])
+        added = add_nodes(context, running, node)
+        together, _ = measure_cluster(context, api, running, [node, *added])
+    yield to_table(alone, together)
