@@ -55,6 +55,7 @@ python_tests! {
     privacy,
     evidence,
     content_packs,
+    sigma_modifiers,
     edge_node,
     one_server,
     tenants,

@@ -180,7 +180,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         &["coordination", "search", "domain", "parsers", "indicators", "response", "rules"],
         "JSON records and lists in, fields of rules, playbooks, flags",
     ),
-    ("base64", &["response"], "commands that playbooks hold in it"),
+    ("base64", &["response", "rules"], "commands that playbooks hold in it, values of rules"),
     ("csv", &["indicators", "enrichment"], "quoted cells of tables"),
     ("maxminddb", &["enrichment"], "GeoIP databases, read from bytes"),
     (

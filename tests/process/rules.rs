@@ -101,6 +101,21 @@ fn added_rules_apply_until_disabled_or_removed() {
 }
 
 #[test]
+fn dead_rule_is_reported_beside_added_ones() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    for (id, name, category) in [(1, "added.yml", "unread"), (2, "own.yml", "misspelled")] {
+        let dead = rule(id, "zerilo").replace("process_creation", category);
+        std::fs::write(dir.join(name), dead).unwrap();
+    }
+    run(dir, 0, &["rules", "add", "added.yml"]);
+    findings_for(dir, "zerilo");
+
+    let output = run(dir, 0, &["detect", "log.json", "--rules", "own.yml", "--no-state"]);
+    assert!(output.contains("1 rule can never fire") && output.contains("misspelled"), "{output}");
+}
+
+#[test]
 fn hostile_archives_are_refused() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();

@@ -56,6 +56,7 @@ correlation:
   condition:
     field: TargetUserName
     lte: 2
+running_count: true
 falsepositives:
   - The first users of a legacy service
 level: low

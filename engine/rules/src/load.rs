@@ -32,6 +32,9 @@ pub const MAX_RULES: usize = 30_000;
 /// Maximum number of correlations in a set. All of their events go to a single correlator.
 pub const MAX_CORRELATIONS: usize = 4_096;
 
+/// The key by which a correlation declares that its upper bound applies to the count so far.
+const RUNNING_COUNT: &str = "running_count";
+
 /// A problem found in a rule file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoadProblem {
@@ -403,7 +406,7 @@ fn order_correlations(
             let own_names = names_of(rule.id.as_deref(), rule.name.as_deref(), &rule.title);
             resolve(&mut rule, names);
             let compiled = compile_correlation(&rule).map_err(|error| error.to_string());
-            let compiled = match compiled.and_then(validate_correlation) {
+            let compiled = match compiled.and_then(|compiled| validate(compiled, &rule)) {
                 Ok(compiled) => compiled,
                 Err(error) => {
                     let reason = format!("{}: {error}", rule.title);
@@ -454,8 +457,11 @@ fn require_all_rules(rule: &mut CorrelationRule, yaml: &str) {
     }
 }
 
-/// Rejects a correlation that can never fire.
-fn validate_correlation(correlation: CompiledCorrelation) -> Result<CompiledCorrelation, String> {
+/// Rejects a correlation that can never fire, or that would fire before its result is known.
+fn validate(
+    correlation: CompiledCorrelation,
+    rule: &CorrelationRule,
+) -> Result<CompiledCorrelation, String> {
     if correlation.rule_refs.is_empty() {
         return Err("the correlation refers to no rules".to_owned());
     }
@@ -467,7 +473,25 @@ fn validate_correlation(correlation: CompiledCorrelation) -> Result<CompiledCorr
     if needs_field && correlation.condition.field.is_none() {
         return Err("the correlation condition needs a `field`".to_owned());
     }
+
+    let is_intended = rule.custom_attributes.get(RUNNING_COUNT) == Some(&true.into());
+    if has_only_upper_bounds(&correlation) && !is_intended {
+        return Err(format!(
+            "a condition with only `lt` or `lte` holds for the first event of every group; add a \
+             lower bound, or `{RUNNING_COUNT}: true` to report such first events"
+        ));
+    }
     Ok(correlation)
+}
+
+/// Returns whether the condition only limits a value that grows with each event.
+fn has_only_upper_bounds(correlation: &CompiledCorrelation) -> bool {
+    use CorrelationType::{EventCount, ValueCount, ValueSum};
+
+    let mut operators = correlation.condition.predicates.iter().map(|(operator, _)| operator);
+    matches!(correlation.correlation_type, EventCount | ValueCount | ValueSum)
+        && operators
+            .all(|operator| matches!(operator, ConditionOperator::Lt | ConditionOperator::Lte))
 }
 
 /// Replaces every reference in a correlation with its key.

@@ -5,7 +5,11 @@
 //! - wildcard strings under `startswith` and `endswith` are anchored at the wrong end;
 //! - wildcards do not match line breaks;
 //! - keywords with wildcards or `|all` are compared with whole values;
-//! - `|neq` is dropped next to other comparisons, and holds if any one of several values differs.
+//! - `|neq` is dropped next to other comparisons, and holds if any one of several values differs;
+//! - `|all` is refused for a single value;
+//! - some encodings are wrong or ignored; see [`encodings`].
+
+mod encodings;
 
 use rsigma_eval::matcher::sigma_string_to_regex;
 use rsigma_parser::{
@@ -24,6 +28,12 @@ pub(crate) enum Error {
     /// The engine would treat the wildcard as a literal.
     #[error("{0}: wildcards cannot be combined with |windash or encoding modifiers")]
     Wildcards(String),
+    /// The engine would ignore `windash`.
+    #[error("{0}: |windash cannot be combined with Base64; list each spelling")]
+    EncodedDashes(String),
+    /// The engine would ignore the encoding.
+    #[error("{0}: |wide, |utf16 and |utf16be must be followed by |base64 or |base64offset")]
+    BareUtf16(String),
 }
 
 /// Modifiers that have their own comparison semantics.
@@ -32,12 +42,6 @@ const COMPARISONS: &[Modifier] = {
         Cidr, Day, Exists, FieldRef, Gt, Gte, Hour, Lt, Lte, Minute, Month, Re, Week, Year,
     };
     &[Re, Cidr, Exists, FieldRef, Gt, Gte, Lt, Lte, Minute, Hour, Day, Week, Month, Year]
-};
-
-/// Modifiers that re-encode a value.
-const ENCODINGS: &[Modifier] = {
-    use Modifier::{Base64, Base64Offset, Utf16, Utf16be, Wide, WindAsh};
-    &[Base64, Base64Offset, Wide, Utf16, Utf16be, WindAsh]
 };
 
 /// Rewrites the detections of a rule or filter so that the engine evaluates them correctly.
@@ -61,7 +65,9 @@ fn normalize_detection(detection: &mut Detection) -> Result<(), Error> {
             Ok(())
         }
         Detection::AllOf(items) => {
-            *items = std::mem::take(items).into_iter().flat_map(split_all_keywords).collect();
+            for item in std::mem::take(items).into_iter().flat_map(split_all_keywords) {
+                items.extend(encodings::apply(item)?);
+            }
             items.iter_mut().try_for_each(normalize_item)
         }
         Detection::AnyOf(parts) | Detection::And(parts) => {
@@ -93,26 +99,33 @@ fn split_all_keywords(keywords: DetectionItem) -> Vec<DetectionItem> {
     keywords.values.into_iter().map(to_item).collect()
 }
 
+fn field_name(item: &DetectionItem) -> String {
+    item.field.name.clone().unwrap_or_else(|| "keywords".to_owned())
+}
+
 fn normalize_item(item: &mut DetectionItem) -> Result<(), Error> {
+    if item.values.len() == 1 {
+        item.field.modifiers.retain(|modifier| *modifier != Modifier::All);
+    }
+    if matches!(item.field.modifiers[..], [] | [Modifier::Neq]) {
+        let unpadded: Vec<SigmaValue> = item.values.iter().filter_map(unpadded_code).collect();
+        item.values.extend(unpadded);
+    }
+
     let has = |modifier| item.field.has_modifier(modifier);
     let has_any = |modifiers: &[Modifier]| {
         modifiers.iter().any(|modifier| item.field.has_modifier(*modifier))
     };
-    let name = || item.field.name.clone().unwrap_or_else(|| "keywords".to_owned());
 
     if has(Modifier::Expand) {
-        return Err(Error::Placeholders(name()));
+        return Err(Error::Placeholders(field_name(item)));
     }
 
     let wildcards = !has_any(COMPARISONS) && item.values.iter().any(has_wildcard);
-    if wildcards && has_any(ENCODINGS) {
-        return Err(Error::Wildcards(name()));
-    }
-
     let one_ended = has(Modifier::StartsWith) || has(Modifier::EndsWith);
     if has(Modifier::Neq) {
         if has_any(COMPARISONS) || (wildcards && one_ended) {
-            return Err(Error::Neq(name()));
+            return Err(Error::Neq(field_name(item)));
         }
         // The field must differ from every value.
         if item.values.len() > 1 && !has(Modifier::All) {
@@ -156,6 +169,14 @@ fn wildcards_to_regex(item: &mut DetectionItem) {
     item.field.modifiers = modifiers;
 }
 
+/// Returns `0x17` for `0x00000017`, because the parsers shorten the codes in Windows events so.
+fn unpadded_code(value: &SigmaValue) -> Option<SigmaValue> {
+    let SigmaValue::String(SigmaString { original, .. }) = value else { return None };
+    let digits = original.strip_prefix("0x0").or_else(|| original.strip_prefix("0X0"))?;
+    let code = u64::from_str_radix(digits, 16).ok()?;
+    Some(SigmaValue::String(SigmaString::from_raw(&format!("{code:#x}"))))
+}
+
 fn has_wildcard(value: &SigmaValue) -> bool {
     matches!(value, SigmaValue::String(text) if text.contains_wildcards())
 }
@@ -172,6 +193,8 @@ fn number_as_text(value: &mut SigmaValue) {
 #[cfg(test)]
 mod tests {
     use crate::{EventView, RuleSet, WindowValues};
+    use base64::Engine as _;
+    use base64::engine::general_purpose::STANDARD;
     use domain::event::{Origin, Value};
     use domain::{Body, Event, Timestamp};
 
@@ -226,11 +249,51 @@ mod tests {
     }
 
     #[test]
+    fn base64offset_matches_at_every_offset_and_before_any_text() {
+        let utf8 = |text: &str| text.as_bytes().to_vec();
+        let utf16 = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let encodings: [(&str, &dyn Fn(&str) -> Vec<u8>); 2] = [("", &utf8), ("|wide", &utf16)];
+
+        for (modifier, to_bytes) in encodings {
+            let selection = format!("a{modifier}|base64offset|contains|all: [whoami, 'net u']");
+            let is_found =
+                |text: &str| matches(&selection, &[("a", &STANDARD.encode(to_bytes(text)))]);
+            for prefix in ["", "x", "xy"] {
+                assert!(is_found(&format!("{prefix}whoami;net user")), "{selection}: {prefix}");
+                assert!(!is_found(&format!("{prefix}whoami;")), "{selection}: {prefix}");
+            }
+        }
+    }
+
+    #[test]
+    fn windash_varies_an_option_with_a_slash() {
+        let selection = "a|windash|contains: ' /s a/b'";
+        assert!(matches(selection, &[("a", "dir -s a/b")]));
+        assert!(matches(selection, &[("a", "dir /s a/b")]));
+        assert!(!matches(selection, &[("a", "dir /s a-b")]));
+    }
+
+    #[test]
+    fn padded_code_matches_its_short_form() {
+        assert!(matches("a: '0x00000017'", &[("a", "0x17")]));
+        assert!(matches("a: '0x00000017'", &[("a", "0x00000017")]));
+        assert!(!matches("a|neq: '0x00000017'", &[("a", "0x17")]));
+        assert!(!matches("a|contains: '0x00000017'", &[("a", "0x170")]));
+    }
+
+    #[test]
+    fn all_accepts_a_single_value() {
+        assert!(matches("a|contains|all: [b]", &[("a", "abc")]));
+    }
+
+    #[test]
     fn unsupported_features_are_reported() {
         for (selection, reason) in [
             ("Host|expand: '%Servers%'", "Odd: Host|expand: placeholders are not supported"),
             ("Host|re|neq: 'a.c'", "Odd: Host: |neq cannot be combined"),
             ("Host|windash|contains: ' -f*'", "Odd: Host: wildcards cannot be combined"),
+            ("Host|wide|contains: a", "Odd: Host: |wide, |utf16 and |utf16be must be followed"),
+            ("Host|windash|base64: ' -f'", "Odd: Host: |windash cannot be combined with Base64"),
         ] {
             let (set, problems) = load(&format!("  s:\n    {selection}\n  condition: s\n"));
             assert_eq!(set.rules().count(), 0, "{selection}");

@@ -408,12 +408,16 @@ impl RuleSet {
         self.rules().enumerate().filter(is_counted).map(|(_, rule)| rule)
     }
 
-    /// Returns the log sources that no supported log can match, with their numbers of rules.
-    pub fn unsupported_sources(&self) -> Vec<(String, usize)> {
+    /// Returns the log sources that no supported log can match, with their numbers of rules. Only
+    /// the rules in the selected files count.
+    pub fn unsupported_sources(&self, is_selected: impl Fn(&str) -> bool) -> Vec<(String, usize)> {
         let count = |(position, source): (usize, &RuleSource)| {
-            (source.to_string(), self.groups[position].rules.len())
+            let rules =
+                self.groups[position].rules.iter().map(|index| &self.rules[*index as usize]);
+            let selected = rules.filter(|rule| is_selected(&rule.file)).count();
+            (selected > 0).then(|| (source.to_string(), selected))
         };
-        self.router.unsupported(&self.parsers).map(count).collect()
+        self.router.unsupported(&self.parsers).filter_map(count).collect()
     }
 
     /// Returns the number of rules that are routed to this kind of event.

@@ -86,10 +86,6 @@ impl RuleLibrary {
         Self { rules: self.rules.with_all_hits(), ..self }
     }
 
-    pub fn has_added(&self) -> bool {
-        self.files.iter().any(|(name, _)| name.starts_with(ADDED_PREFIX))
-    }
-
     /// Returns a rule's origin: `shipped`, the name of an added source, or its file.
     pub fn source<'a>(&'a self, rule: &RuleInfo<'a>) -> &'a str {
         match rule.file.strip_prefix(ADDED_PREFIX).and_then(|file| file.split_once('/')) {
@@ -162,9 +158,9 @@ pub fn load_rules(
     library.rules.context = context;
     let library = RuleLibrary { rules: library.rules.with_parsers(parsers), ..library };
 
-    let unread = library.rules.unsupported_sources();
-    // With added sources there is no warning. `rules add` has reported their unsupported rules.
-    if !unread.is_empty() && !library.has_added() {
+    // `rules add` has reported the unsupported rules of its sources.
+    let unread = library.rules.unsupported_sources(|file| !file.starts_with(ADDED_PREFIX));
+    if !unread.is_empty() {
         let rules: usize = unread.iter().map(|(_, rules)| rules).sum();
         let first: Vec<&str> =
             unread.iter().take(MAX_SOURCES).map(|(source, _)| source.as_str()).collect();

@@ -132,7 +132,7 @@ fn check_source(name: &str, source: &RuleSource, parsers: Parsers) -> Result<()>
         bail!("{}: no usable rules", source.from);
     }
 
-    let unread: usize = set.unsupported_sources().iter().map(|(_, rules)| rules).sum();
+    let unread: usize = set.unsupported_sources(|_| true).iter().map(|(_, rules)| rules).sum();
     println!("{name}: {} from {}", plural(rules as u64, "rule", "rules"), source.from);
     if unread > 0 {
         println!("  {unread} of them use unsupported log sources and can never fire");

@@ -389,7 +389,7 @@ fn exact(path: &str, check: ValueCheck) -> Prefilter {
 
 /// Modifiers that re-encode a value.
 const ENCODINGS: &[Modifier] =
-    &[Modifier::Base64, Modifier::Base64Offset, Modifier::Utf16, Modifier::Utf16be, Modifier::Wide];
+    &[Modifier::Base64, Modifier::Utf16, Modifier::Utf16be, Modifier::Wide];
 
 /// Modifiers that change how a value is compared.
 const COMPARISONS: &[Modifier] = {

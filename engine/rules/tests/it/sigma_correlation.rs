@@ -248,6 +248,18 @@ fn nested_correlations_fire_and_inputs_stay_silent() {
 }
 
 #[test]
+fn upper_bound_alone_is_refused_unless_it_is_meant_for_the_running_count() {
+    let reasons = |condition: &str| -> String {
+        let yaml = BASE.to_owned() + &correlation("few", "event_count", "base_flow", condition);
+        let (_, problems) = RuleSet::load_only(&[("a.yml".to_owned(), yaml)]);
+        problems.into_iter().map(|problem| problem.reason).collect()
+    };
+    assert!(reasons("  condition: { lt: 3 }\n").contains("holds for the first event"));
+    assert_eq!(reasons("  condition: { gt: 1, lte: 3 }\n"), "");
+    assert_eq!(reasons("  condition: { lt: 3 }\nrunning_count: true\n"), "");
+}
+
+#[test]
 fn unknown_and_cyclic_references_are_reported() {
     let bad = correlation("lost", "event_count", "nothing", "  condition: { gte: 2 }\n")
         + &correlation("egg", "event_count", "hen", "  condition: { gte: 2 }\n")

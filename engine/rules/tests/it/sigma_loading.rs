@@ -91,7 +91,7 @@ fn unsupported_log_sources_are_listed() {
     let yaml = format!("{}---\n{cloud}", rule("A", GOOD));
     let (set, problems) = RuleSet::load_with_built_in(&[("a.yml".to_owned(), yaml)]);
     assert!(problems.is_empty(), "{problems:?}");
-    assert_eq!(set.unsupported_sources(), [("acme/portal".to_owned(), 1)]);
+    assert_eq!(set.unsupported_sources(|_| true), [("acme/portal".to_owned(), 1)]);
 }
 
 #[test]
