@@ -13,6 +13,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -41,6 +42,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -73,6 +75,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1535
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -107,6 +110,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1580
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -149,6 +153,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1580
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -192,6 +197,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1580
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -234,6 +240,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1526
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -278,6 +285,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api

@@ -12,6 +12,7 @@ date: 2026-12-31
 tags:
   - attack.initial-access
   - attack.t1078
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -35,6 +36,7 @@ date: 2026-12-31
 tags:
   - attack.initial-access
   - attack.t1078
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -58,6 +60,7 @@ date: 2026-12-31
 tags:
   - attack.initial-access
   - attack.t1078
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api

@@ -72,6 +72,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1059
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -96,6 +97,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1190
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -121,6 +123,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -144,6 +147,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1610
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -167,6 +171,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1548
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -191,6 +196,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1055
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -214,6 +220,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -240,6 +247,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1543
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -271,6 +279,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1070
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -294,6 +303,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -318,6 +328,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1620
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -341,6 +352,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -365,6 +377,7 @@ date: 2026-12-28
 tags:
   - attack.command-and-control
   - attack.t1071
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -393,6 +406,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1048
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -419,6 +433,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1496
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:
@@ -442,6 +457,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: falco
 detection:

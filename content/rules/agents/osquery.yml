@@ -12,6 +12,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.dual-use
 logsource:
   product: osquery
 detection:
@@ -33,6 +34,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.dual-use
 logsource:
   product: osquery
 detection:
@@ -56,6 +58,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1136.001
+  - watchfire.dual-use
 logsource:
   product: osquery
 detection:
@@ -83,6 +86,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.004
+  - watchfire.dual-use
 logsource:
   product: osquery
 detection:
@@ -107,6 +111,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1053.003
+  - watchfire.dual-use
 logsource:
   product: osquery
 detection:
@@ -130,6 +135,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1070.004
+  - watchfire.dual-use
 logsource:
   product: osquery
 detection:
@@ -157,6 +163,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1059.004
+  - watchfire.hostile
 logsource:
   product: osquery
 detection:
@@ -188,6 +195,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1574.006
+  - watchfire.dual-use
 logsource:
   product: osquery
 detection:
@@ -213,6 +221,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1548.001
+  - watchfire.hostile
 logsource:
   product: osquery
 detection:
@@ -238,6 +247,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1548.003
+  - watchfire.dual-use
 logsource:
   product: osquery
 detection:

@@ -11,6 +11,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -45,6 +46,7 @@ date: 2026-12-31
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail

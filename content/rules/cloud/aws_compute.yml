@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1059.009
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -51,6 +52,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1651
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -93,6 +95,7 @@ date: 2026-12-28
 tags:
   - attack.lateral-movement
   - attack.t1021.008
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -118,6 +121,7 @@ date: 2026-12-28
 tags:
   - attack.lateral-movement
   - attack.t1021.008
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -145,6 +149,7 @@ date: 2026-12-28
 tags:
   - attack.lateral-movement
   - attack.t1021.008
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -168,6 +173,7 @@ date: 2026-12-28
 tags:
   - attack.lateral-movement
   - attack.t1021.008
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -195,6 +201,7 @@ date: 2026-12-28
 tags:
   - attack.lateral-movement
   - attack.t1021.008
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -225,6 +232,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.004
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -257,6 +265,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1548.005
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -283,6 +292,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552.005
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -310,6 +320,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -349,6 +360,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1648
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -376,6 +388,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1546
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -403,6 +416,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1546
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -435,6 +449,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1609
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -461,6 +476,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.006
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail

@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552.005
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -36,6 +37,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552.005
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -63,6 +65,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -94,6 +97,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555.006
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -129,6 +133,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555.006
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -156,6 +161,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555.006
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -189,6 +195,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555.006
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -215,6 +222,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555.006
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -243,6 +251,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555.006
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -274,6 +283,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555.006
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -300,6 +310,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1110.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -323,6 +334,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1110.001
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -349,6 +361,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1040
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail

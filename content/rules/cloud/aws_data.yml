@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1537
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -44,6 +45,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1537
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -94,6 +96,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1530
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -136,6 +139,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1537
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -168,6 +172,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -214,6 +219,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1537
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -247,6 +253,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1133
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -289,6 +296,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -315,6 +323,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail

@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -37,6 +38,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -72,6 +74,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -98,6 +101,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -125,6 +129,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -168,6 +173,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -208,6 +214,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -244,6 +251,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -285,6 +293,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -335,6 +344,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -369,6 +379,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1070
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -395,6 +406,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -422,6 +434,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -463,6 +476,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -508,6 +522,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -549,6 +564,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1535
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -576,6 +592,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1578.005
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -606,6 +623,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail

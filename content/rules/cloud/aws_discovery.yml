@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: aws
   service: cloudtrail
@@ -33,6 +34,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1087.004
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -61,6 +63,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1087.004
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -89,6 +92,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1580
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -127,6 +131,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1580
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -154,6 +159,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1087.004
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -185,6 +191,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1526
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -223,6 +230,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1526
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:

@@ -10,6 +10,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -46,6 +47,7 @@ date: 2026-12-31
 tags:
   - attack.discovery
   - attack.t1580
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -77,6 +79,7 @@ date: 2026-12-31
 tags:
   - attack.discovery
   - attack.t1580
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -105,6 +108,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -135,6 +139,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -160,6 +165,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 correlation:
   type: temporal_ordered
   rules:
@@ -185,6 +191,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.hostile
 correlation:
   type: temporal_ordered
   rules:

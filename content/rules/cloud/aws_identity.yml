@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -34,6 +35,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -61,6 +63,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -98,6 +101,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1548.005
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -125,6 +129,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -150,6 +155,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1136.003
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -176,6 +182,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -209,6 +216,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -236,6 +244,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -269,6 +278,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -304,6 +314,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -329,6 +340,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -355,6 +367,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1548
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -384,6 +397,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -423,6 +437,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -454,6 +469,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -505,6 +521,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -532,6 +549,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -561,6 +579,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -591,6 +610,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: aws
   service: cloudtrail
@@ -615,6 +635,7 @@ date: 2026-12-31
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail

@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -47,6 +48,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1486
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -78,6 +80,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1486
+  - watchfire.hostile
 logsource:
   product: aws
   service: cloudtrail
@@ -106,6 +109,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -134,6 +138,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -161,6 +166,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -188,6 +194,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1490
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -232,6 +239,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -260,6 +268,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -297,6 +306,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -324,6 +334,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -350,6 +361,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -376,6 +388,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail

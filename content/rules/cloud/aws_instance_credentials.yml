@@ -11,6 +11,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1552.005
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -44,6 +45,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1552.005
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -73,6 +75,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1552.005
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -96,6 +99,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1552.005
+  - watchfire.dual-use
 correlation:
   type: temporal
   rules:

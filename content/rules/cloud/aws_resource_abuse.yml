@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1496.001
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -39,6 +40,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1496
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -76,6 +78,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1496
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -103,6 +106,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1496
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail
@@ -132,6 +136,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1496
+  - watchfire.dual-use
 logsource:
   product: aws
   service: cloudtrail

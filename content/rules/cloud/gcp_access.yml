@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -40,6 +41,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -69,6 +71,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -96,6 +99,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -128,6 +132,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1136.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -153,6 +158,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -182,6 +188,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -212,6 +219,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1548.005
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -235,6 +243,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1548.005
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -262,6 +271,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1037
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -290,6 +300,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.004
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -321,6 +332,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1548.005
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -346,6 +358,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1651
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -371,6 +384,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1496.001
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -395,6 +409,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555.006
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -418,6 +433,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555.006
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -444,6 +460,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.006
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -472,6 +489,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -505,6 +523,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1609
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit

@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -39,6 +40,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -67,6 +69,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -94,6 +97,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1070
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -119,6 +123,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -145,6 +150,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -176,6 +182,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -206,6 +213,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -232,6 +240,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -256,6 +265,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -306,6 +316,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -334,6 +345,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1040
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -359,6 +371,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1530
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -391,6 +404,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1537
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -420,6 +434,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1537
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -444,6 +459,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1133
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -469,6 +485,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -493,6 +510,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -519,6 +537,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: gcp.audit
@@ -548,6 +567,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:

@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -35,6 +36,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -59,6 +61,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -95,6 +98,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -117,6 +121,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -139,6 +144,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -166,6 +172,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.004
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -190,6 +197,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.004
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -212,6 +220,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1195.002
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -235,6 +244,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1134
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -257,6 +267,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -282,6 +293,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1567.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -305,6 +317,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1567.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -335,6 +348,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1537
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -362,6 +376,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1213.003
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -384,6 +399,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1567.004
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -411,6 +427,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1213.003
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -438,6 +455,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1213.003
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -465,6 +483,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -488,6 +507,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -511,6 +531,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -536,6 +557,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit

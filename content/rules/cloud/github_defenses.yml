@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -36,6 +37,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -58,6 +60,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -85,6 +88,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -116,6 +120,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -141,6 +146,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -163,6 +169,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -206,6 +213,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -234,6 +242,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -260,6 +269,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1195.002
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -282,6 +292,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -313,6 +324,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -338,6 +350,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -367,6 +380,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -391,6 +405,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1070
+  - watchfire.dual-use
 logsource:
   product: github
   service: audit
@@ -415,6 +430,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1070
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:

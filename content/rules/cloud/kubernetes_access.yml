@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1190
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -38,6 +39,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.006
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -71,6 +73,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.006
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -110,6 +113,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.006
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -146,6 +150,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.006
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -176,6 +181,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.006
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -207,6 +213,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1136.003
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -235,6 +242,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -266,6 +274,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1649
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -295,6 +304,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552.007
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -328,6 +338,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552.007
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -357,6 +368,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552.007
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -384,6 +396,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552.001
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -414,6 +427,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1069
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -440,6 +454,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1613
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -478,6 +493,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1613
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -505,6 +521,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1134
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit

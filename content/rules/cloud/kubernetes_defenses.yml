@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1546
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -39,6 +40,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -76,6 +78,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1565.001
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -104,6 +107,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1070
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -132,6 +136,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -157,6 +162,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:

@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1609
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -43,6 +44,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1609
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -71,6 +73,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -98,6 +101,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1609
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -125,6 +129,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1609
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -152,6 +157,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1609
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -180,6 +186,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1609
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -208,6 +215,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1133
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -238,6 +246,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1133
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit

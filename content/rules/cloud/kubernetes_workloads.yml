@@ -9,6 +9,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -54,6 +55,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -84,6 +86,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -137,6 +140,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -182,6 +186,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -228,6 +233,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1610
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -263,6 +269,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1496.001
+  - watchfire.hostile
 logsource:
   product: kubernetes
   service: audit
@@ -307,6 +314,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1610
+  - watchfire.hostile
 logsource:
   product: kubernetes
   service: audit
@@ -345,6 +353,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1053.007
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit
@@ -371,6 +380,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1610
+  - watchfire.dual-use
 logsource:
   product: kubernetes
   service: audit

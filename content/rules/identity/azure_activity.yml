@@ -9,6 +9,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -33,6 +34,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -61,6 +63,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -85,6 +88,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1199
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -109,6 +113,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -133,6 +138,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -163,6 +169,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -195,6 +202,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -221,6 +229,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -248,6 +257,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -276,6 +286,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1651
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -304,6 +315,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1651
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -330,6 +342,7 @@ date: 2026-12-28
 tags:
   - attack.lateral-movement
   - attack.t1021.008
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -355,6 +368,7 @@ date: 2026-12-28
 tags:
   - attack.execution
   - attack.t1648
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -381,6 +395,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1537
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -408,6 +423,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1040
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -432,6 +448,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555.006
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -456,6 +473,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1490
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs

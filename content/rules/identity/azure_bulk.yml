@@ -11,6 +11,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -42,6 +43,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -70,6 +72,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552
+  - watchfire.dual-use
 logsource:
   product: azure
   service: activitylogs
@@ -97,6 +100,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:

@@ -11,6 +11,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -58,6 +59,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -106,6 +108,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -132,6 +135,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -164,6 +168,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -193,6 +198,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -218,6 +224,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -245,6 +252,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -277,6 +285,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1136.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -307,6 +316,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1136.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -340,6 +350,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -367,6 +378,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -400,6 +412,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -428,6 +441,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -454,6 +468,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -479,6 +494,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -503,6 +519,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1621
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -530,6 +547,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -557,6 +575,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api

@@ -11,6 +11,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -47,6 +48,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -74,6 +76,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -113,6 +116,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -152,6 +156,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1550.001
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -181,6 +186,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -205,6 +211,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -230,6 +237,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -256,6 +264,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1136.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -281,6 +290,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api

@@ -12,6 +12,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -43,6 +44,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -69,6 +71,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1087.004
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -99,6 +102,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.hostile
 logsource:
   product: watchfire
   category: api

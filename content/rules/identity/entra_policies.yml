@@ -11,6 +11,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -38,6 +39,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -68,6 +70,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -100,6 +103,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -133,6 +137,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -166,6 +171,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.009
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -197,6 +203,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.009
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -227,6 +234,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -252,6 +260,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1550.001
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -280,6 +289,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -308,6 +318,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.007
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api
@@ -338,6 +349,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: api

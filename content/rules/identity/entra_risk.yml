@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: azure
   service: riskdetection
@@ -41,6 +42,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: azure
   service: riskdetection
@@ -72,6 +74,7 @@ tags:
   - attack.credential-access
   - attack.t1110.003
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: azure
   service: riskdetection
@@ -99,6 +102,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: azure
   service: riskdetection
@@ -131,6 +135,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.003
+  - watchfire.dual-use
 logsource:
   product: azure
   service: riskdetection
@@ -159,6 +164,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: azure
   service: riskdetection

@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1087.004
+  - watchfire.hostile
 logsource:
   product: azure
   service: signinlogs
@@ -47,6 +48,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -71,6 +73,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -95,6 +98,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -136,6 +140,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -167,6 +172,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -192,6 +198,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1557
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -225,6 +232,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -250,6 +258,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: azure
   service: signinlogs
@@ -278,6 +287,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -300,6 +310,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -324,6 +335,7 @@ tags:
   - attack.credential-access
   - attack.t1110.003
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: azure
   service: signinlogs
@@ -354,6 +366,7 @@ tags:
   - attack.credential-access
   - attack.t1110.003
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: azure
   service: signinlogs
@@ -386,6 +399,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1621
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -408,6 +422,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1621
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -435,6 +450,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -458,6 +474,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -485,6 +502,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1550.004
+  - watchfire.dual-use
 logsource:
   product: azure
   service: signinlogs
@@ -509,6 +527,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1550.004
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:

@@ -9,6 +9,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -41,6 +42,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -77,6 +79,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -111,6 +114,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -162,6 +166,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -197,6 +202,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -226,6 +232,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -254,6 +261,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1070.008
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -288,6 +296,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1070.008
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -316,6 +325,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -349,6 +359,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -378,6 +389,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -409,6 +421,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1137.006
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:

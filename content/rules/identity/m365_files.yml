@@ -11,6 +11,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1567
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -33,6 +34,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1567
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -58,6 +60,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -85,6 +88,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -115,6 +119,7 @@ date: 2026-12-28
 tags:
   - attack.lateral-movement
   - attack.t1080
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -140,6 +145,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1213.002
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -168,6 +174,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1213.002
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -193,6 +200,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1213.002
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -220,6 +228,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -248,6 +257,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:

@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.003
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -43,6 +44,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.003
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -73,6 +75,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.003
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -103,6 +106,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.003
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -137,6 +141,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.003
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -172,6 +177,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1564.008
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -219,6 +225,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1564.008
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -254,6 +261,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1564.008
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -287,6 +295,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1505.002
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -319,6 +328,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.002
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -352,6 +362,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.002
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -404,6 +415,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.002
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -440,6 +452,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.002
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -480,6 +493,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.002
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -517,6 +531,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.002
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -546,6 +561,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.002
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit

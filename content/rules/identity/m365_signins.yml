@@ -11,6 +11,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1087.004
+  - watchfire.hostile
 logsource:
   product: m365
   service: audit
@@ -49,6 +50,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -73,6 +75,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -106,6 +109,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -130,6 +134,7 @@ tags:
   - attack.credential-access
   - attack.t1110.003
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: m365
   service: audit
@@ -160,6 +165,7 @@ tags:
   - attack.credential-access
   - attack.t1110.003
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: m365
   service: audit
@@ -192,6 +198,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1621
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -215,6 +222,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1621
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -242,6 +250,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit
@@ -267,6 +276,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -295,6 +305,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -326,6 +337,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.003
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -349,6 +361,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1486
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -373,6 +386,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1567
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -399,6 +413,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1566.002
+  - watchfire.dual-use
 logsource:
   product: m365
 detection:
@@ -427,6 +442,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1566
+  - watchfire.dual-use
 logsource:
   product: m365
   service: audit

@@ -9,6 +9,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -37,6 +38,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -70,6 +72,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -95,6 +98,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -117,6 +121,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -140,6 +145,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1550.001
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -166,6 +172,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.001
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -191,6 +198,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1552
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -217,6 +225,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1555
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -240,6 +249,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -263,6 +273,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -287,6 +298,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -309,6 +321,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -335,6 +348,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -357,6 +371,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1199
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -383,6 +398,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1199
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -412,6 +428,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1087.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -436,6 +453,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -461,6 +479,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:

@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -39,6 +40,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -65,6 +67,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -90,6 +93,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.007
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -115,6 +119,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -139,6 +144,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.009
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -168,6 +174,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.009
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -197,6 +204,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.007
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -228,6 +236,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -256,6 +265,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.008
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -282,6 +292,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -306,6 +317,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta

@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -31,6 +32,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -53,6 +55,7 @@ tags:
   - attack.credential-access
   - attack.t1110.003
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -74,6 +77,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -95,6 +99,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -120,6 +125,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1566.002
+  - watchfire.hostile
 logsource:
   product: okta
   service: okta
@@ -142,6 +148,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -165,6 +172,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -188,6 +196,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -219,6 +228,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -249,6 +259,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1550.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -272,6 +283,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -297,6 +309,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1526
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -319,6 +332,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1526
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -346,6 +360,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1499
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -373,6 +388,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1621
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -399,6 +415,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1621
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -426,6 +443,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1621
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -447,6 +465,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1621
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -474,6 +493,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1550.004
+  - watchfire.dual-use
 logsource:
   product: okta
   service: okta
@@ -505,6 +525,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1550.004
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:

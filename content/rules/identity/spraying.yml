@@ -12,6 +12,7 @@ tags:
   - attack.credential-access
   - attack.t1110.003
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: watchfire
   category: authentication
@@ -38,6 +39,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: authentication
@@ -67,6 +69,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - watchfire.dual-use
 logsource:
   product: watchfire
   category: authentication
@@ -96,6 +99,7 @@ tags:
   - attack.credential-access
   - attack.t1110.003
   - attack.t1078.004
+  - watchfire.hostile
 correlation:
   type: temporal
   rules:

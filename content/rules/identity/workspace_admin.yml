@@ -9,6 +9,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -33,6 +34,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -59,6 +61,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -83,6 +86,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1136.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -106,6 +110,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -128,6 +133,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1550.001
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -154,6 +160,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -186,6 +193,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -212,6 +220,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -239,6 +248,7 @@ date: 2026-12-28
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -263,6 +273,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.009
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -293,6 +304,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.002
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -317,6 +329,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -347,6 +360,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1537
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -372,6 +386,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -396,6 +411,7 @@ date: 2026-12-28
 tags:
   - attack.discovery
   - attack.t1087.004
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -422,6 +438,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.admin
@@ -445,6 +462,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:

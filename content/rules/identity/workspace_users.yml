@@ -10,6 +10,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.hostile
 logsource:
   product: gcp
   service: google_workspace.login
@@ -36,6 +37,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.login
@@ -61,6 +63,7 @@ date: 2026-12-28
 tags:
   - attack.defense-evasion
   - attack.t1550.004
+  - watchfire.hostile
 logsource:
   product: gcp
   service: google_workspace.login
@@ -82,6 +85,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1556.006
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.login
@@ -106,6 +110,7 @@ date: 2026-12-28
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.login
@@ -131,6 +136,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1114.003
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace.login
@@ -153,6 +159,7 @@ date: 2026-12-28
 tags:
   - attack.credential-access
   - attack.t1528
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace
@@ -181,6 +188,7 @@ date: 2026-12-28
 tags:
   - attack.exfiltration
   - attack.t1567
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace
@@ -204,6 +212,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1530
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace
@@ -228,6 +237,7 @@ date: 2026-12-28
 tags:
   - attack.initial-access
   - attack.t1078.004
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace
@@ -252,6 +262,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1530
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace
@@ -274,6 +285,7 @@ date: 2026-12-28
 tags:
   - attack.collection
   - attack.t1530
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -301,6 +313,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: gcp
   service: google_workspace
@@ -324,6 +337,7 @@ date: 2026-12-28
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:

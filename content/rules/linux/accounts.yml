@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136.001
+  - watchfire.hostile
 logsource:
   product: linux
 detection:
@@ -40,6 +41,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136.001
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -79,6 +81,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -108,6 +111,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -151,6 +155,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -189,6 +194,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -212,6 +218,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136.001
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -248,6 +255,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.004
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -273,6 +281,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.004
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event
@@ -320,6 +329,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.003
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -354,6 +364,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.003
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -376,6 +387,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.003
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:

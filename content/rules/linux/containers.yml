@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -40,6 +41,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -64,6 +66,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -86,6 +89,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1610
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -108,6 +112,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -130,6 +135,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1611
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event
@@ -166,6 +172,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.007
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -199,6 +206,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.007
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1572
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -48,6 +49,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1572
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -72,6 +74,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1095
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -100,6 +103,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1090.003
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -131,6 +135,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -159,6 +164,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1595.002
+  - watchfire.hostile
 logsource:
   product: linux
   category: process_creation
@@ -207,6 +213,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1040
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -234,6 +241,7 @@ date: 2026-12-22
 tags:
   - attack.exfiltration
   - attack.t1567
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -285,6 +293,7 @@ date: 2026-12-22
 tags:
   - attack.exfiltration
   - attack.t1048.003
+  - watchfire.hostile
 logsource:
   product: linux
   category: process_creation
@@ -309,6 +318,7 @@ date: 2026-12-22
 tags:
   - attack.exfiltration
   - attack.t1567.002
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation

@@ -9,6 +9,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.008
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -67,6 +68,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.008
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -88,6 +90,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.004
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -149,6 +152,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -174,6 +178,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -235,6 +240,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.005
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -264,6 +270,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1563.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -286,6 +293,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.007
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -313,6 +321,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1056.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -334,6 +343,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.hostile
 logsource:
   product: linux
   category: process_creation

@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1082
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -71,6 +72,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1082
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -99,6 +101,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1083
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -34,6 +35,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -67,6 +69,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -89,6 +92,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.hostile
 logsource:
   product: linux
 detection:
@@ -118,6 +122,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.hostile
 logsource:
   product: linux
 detection:
@@ -148,6 +153,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.hostile
 logsource:
   product: linux
   category: process_creation
@@ -173,6 +179,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.hostile
 logsource:
   product: linux
   category: process_creation
@@ -202,6 +209,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.003
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -224,6 +232,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1055.008
+  - watchfire.dual-use
 logsource:
   product: linux
   service: auditd

@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.002
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -37,6 +38,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.002
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -58,6 +60,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.003
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -84,6 +87,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.012
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -108,6 +112,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.006
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event
@@ -137,6 +142,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -162,6 +168,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -189,6 +196,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -229,6 +237,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.006
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -252,6 +261,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1222.002
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -274,6 +284,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.004
+  - watchfire.hostile
 logsource:
   product: linux
   category: process_creation
@@ -296,6 +307,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.001
+  - watchfire.hostile
 logsource:
   product: linux
   category: process_creation

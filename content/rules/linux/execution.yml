@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.004
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -100,6 +101,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.004
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -165,6 +167,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.004
+  - watchfire.hostile
 logsource:
   product: linux
   category: process_creation
@@ -203,6 +206,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059
+  - watchfire.hostile
 logsource:
   product: linux
   category: process_creation
@@ -241,6 +245,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.004
+  - watchfire.dual-use
 logsource:
   product: linux
   category: network_connection
@@ -280,6 +285,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.006
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -303,6 +309,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1140
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -331,6 +338,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.004
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -358,6 +366,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -388,6 +397,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -409,6 +419,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -440,6 +451,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -467,6 +479,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1620
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -510,6 +523,7 @@ date: 2026-12-31
 tags:
   - attack.defense-evasion
   - attack.t1620
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -541,6 +555,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1496.001
+  - watchfire.hostile
 logsource:
   product: linux
   category: process_creation

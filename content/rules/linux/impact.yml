@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -37,6 +38,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1561.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -58,6 +60,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1486
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -82,6 +85,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1486
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.006
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -32,6 +33,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.006
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -55,6 +57,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.006
+  - watchfire.dual-use
 logsource:
   product: linux
   service: auditd
@@ -85,6 +88,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1014
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -107,6 +111,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation

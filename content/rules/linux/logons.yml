@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1078.003
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -38,6 +39,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1190
+  - watchfire.dual-use
 logsource:
   product: linux
   service: sshd
@@ -60,6 +62,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1190
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -87,6 +90,7 @@ date: 2026-12-31
 tags:
   - attack.initial-access
   - attack.t1078
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -122,6 +126,7 @@ date: 2026-12-31
 tags:
   - attack.privilege-escalation
   - attack.t1548.003
+  - watchfire.dual-use
 logsource:
   product: linux
   service: sudo
@@ -144,6 +149,7 @@ date: 2026-12-31
 tags:
   - attack.privilege-escalation
   - attack.t1078
+  - watchfire.dual-use
 correlation:
   type: temporal_ordered
   rules:

@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.003
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -49,6 +50,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.003
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -83,6 +85,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.002
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -109,6 +112,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.002
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event
@@ -151,6 +155,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.002
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -176,6 +181,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.002
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event
@@ -206,6 +212,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1037.004
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -245,6 +252,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.004
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event
@@ -278,6 +286,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.004
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -310,6 +319,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1574.006
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -339,6 +349,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1574.006
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -361,6 +372,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1556.003
+  - watchfire.dual-use
 logsource:
   product: linux
 detection:
@@ -388,6 +400,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1556.003
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event
@@ -419,6 +432,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1556.003
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -442,6 +456,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event
@@ -478,6 +493,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546
+  - watchfire.dual-use
 logsource:
   product: linux
   category: process_creation
@@ -502,6 +518,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.003
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event
@@ -537,6 +554,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1505.003
+  - watchfire.dual-use
 logsource:
   product: linux
   category: file_event
