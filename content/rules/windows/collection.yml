@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1560.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -50,6 +51,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1560.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -81,6 +83,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1560.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -122,6 +125,7 @@ date: 2026-12-22
 tags:
   - attack.exfiltration
   - attack.t1567.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -179,6 +183,7 @@ date: 2026-12-22
 tags:
   - attack.exfiltration
   - attack.t1567.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -220,6 +225,7 @@ date: 2026-12-22
 tags:
   - attack.exfiltration
   - attack.t1048
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -292,6 +298,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1119
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -338,6 +345,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1115
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -366,6 +374,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1113
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -419,6 +428,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1027
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -445,6 +455,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1027.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -59,6 +60,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -119,6 +121,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: file_event
@@ -157,6 +160,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_access
@@ -251,6 +255,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_access
@@ -309,6 +314,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_access
@@ -391,6 +397,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -425,6 +432,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_access
@@ -509,6 +517,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -547,6 +556,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -606,6 +616,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -646,6 +657,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -669,6 +681,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -707,6 +720,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -744,6 +758,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -838,6 +853,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -871,6 +887,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -898,6 +915,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -941,6 +959,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1006,6 +1025,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1045,6 +1065,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1185
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1088,6 +1109,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1167,6 +1189,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.006
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -1195,6 +1218,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1240,6 +1264,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1284,6 +1309,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1308,6 +1334,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1040
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1348,6 +1375,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1405,6 +1433,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1187
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1461,6 +1490,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1187
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1492,6 +1522,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: raw_access_thread

@@ -12,6 +12,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1082
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -104,6 +105,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1082
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -132,6 +134,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1033
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -202,6 +205,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1033
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -254,6 +258,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -314,6 +319,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -373,6 +379,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -420,6 +427,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1482
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -459,6 +467,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -524,6 +533,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -563,6 +573,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1135
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -608,6 +619,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1016
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -674,6 +686,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1082
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -748,6 +761,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1057
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -806,6 +820,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1518.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -881,6 +896,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1083
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -935,6 +951,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1201
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -981,6 +998,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1615
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1017,6 +1035,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1614.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1053,6 +1072,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1124
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1094,6 +1114,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1217
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1137,6 +1158,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1018
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1175,6 +1197,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1227,6 +1250,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1264,6 +1288,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1057
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1305,6 +1330,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1012
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1344,6 +1370,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1083
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1380,6 +1407,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1654
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation

@@ -9,6 +9,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -46,6 +47,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1140
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -73,6 +75,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1140
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -121,6 +124,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1197
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -162,6 +166,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1197
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -190,6 +195,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1197
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -216,6 +222,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -263,6 +270,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -312,6 +320,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -403,6 +412,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -469,6 +479,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1071.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -497,6 +508,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1187
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -525,6 +537,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -619,6 +632,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -670,6 +684,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -692,6 +707,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -728,6 +744,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -770,6 +787,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -794,6 +812,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -833,6 +852,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -864,6 +884,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1176.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -901,6 +922,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1176.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -933,6 +955,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1071.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -963,6 +986,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1071.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: dns_query
@@ -1020,6 +1044,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1071.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: dns_query

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -77,6 +78,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -113,6 +115,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1203
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -172,6 +175,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -209,6 +213,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -245,6 +250,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -284,6 +290,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -319,6 +326,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -357,6 +365,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -418,6 +427,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -491,6 +501,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1027.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -536,6 +547,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -589,6 +601,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -627,6 +640,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -666,6 +680,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -691,6 +706,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -746,6 +762,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -776,6 +793,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1047
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -804,6 +822,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1047
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -847,6 +866,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1047
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -877,6 +897,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -992,6 +1013,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1045,6 +1067,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1092,6 +1115,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1149,6 +1173,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1197,6 +1222,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1202
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1255,6 +1281,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1195.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1292,6 +1319,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1351,6 +1379,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1418,6 +1447,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1467,6 +1497,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1510,6 +1541,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation

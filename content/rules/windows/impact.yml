@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1490
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -59,6 +60,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1490
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -99,6 +101,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1542
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -131,6 +134,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1490
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -166,6 +170,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -206,6 +211,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -245,6 +251,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -284,6 +291,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1486
+  - watchfire.hostile
 logsource:
   product: windows
   category: file_event
@@ -323,6 +331,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1486
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -358,6 +367,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1529
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -401,6 +411,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1222.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -442,6 +453,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1565.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -481,6 +493,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1565.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -504,6 +517,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1496
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -545,6 +559,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1491.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -126,6 +127,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -222,6 +224,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -315,6 +318,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.009
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -389,6 +393,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -426,6 +431,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.007
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -468,6 +474,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.007
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -498,6 +505,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.002
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -524,6 +532,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -588,6 +597,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.008
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -623,6 +633,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -658,6 +669,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -699,6 +711,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -762,6 +775,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -787,6 +801,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -900,6 +915,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: image_load
@@ -968,6 +984,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1025,6 +1042,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1054,6 +1072,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1085,6 +1104,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_change
@@ -1132,6 +1152,7 @@ date: 2026-12-31
 tags:
   - attack.defense-evasion
   - attack.t1070.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_change
@@ -1177,6 +1198,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1553.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation

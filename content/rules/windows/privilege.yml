@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -63,6 +64,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -100,6 +102,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -197,6 +200,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -233,6 +237,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.002
+  - watchfire.hostile
 logsource:
   product: windows
   category: file_event
@@ -282,6 +287,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -329,6 +335,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -387,6 +394,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -418,6 +426,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -447,6 +456,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -510,6 +520,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -539,6 +550,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1574
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -588,6 +600,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1574
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -619,6 +632,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1574
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -665,6 +679,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.dual-use
 logsource:
   product: windows
   category: driver_load
@@ -736,6 +751,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -785,6 +801,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -815,6 +832,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -848,6 +866,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -54,6 +55,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -85,6 +87,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.010
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -113,6 +116,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -160,6 +164,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -218,6 +223,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -273,6 +279,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -303,6 +310,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1055.012
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -351,6 +359,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1127.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -439,6 +448,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.007
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -475,6 +485,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -526,6 +537,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1220
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -552,6 +564,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -581,6 +594,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -626,6 +640,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1202
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -739,6 +754,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1202
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -855,6 +871,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -900,6 +917,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1216
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -946,6 +964,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1127
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1096,6 +1115,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1237,6 +1257,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.015
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1273,6 +1294,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1313,6 +1335,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1351,6 +1374,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.004
+  - watchfire.hostile
 logsource:
   product: windows
   category: create_stream_hash
@@ -1375,6 +1399,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -1445,6 +1470,7 @@ date: 2026-12-31
 tags:
   - attack.defense-evasion
   - attack.t1218
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -1483,6 +1509,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.007
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1523,6 +1550,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation

@@ -9,6 +9,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -84,6 +85,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -148,6 +150,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -264,6 +267,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_event
@@ -297,6 +301,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1055
+  - watchfire.dual-use
 logsource:
   product: windows
   category: create_remote_thread
@@ -377,6 +382,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1055.012
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_tampering
@@ -411,6 +417,7 @@ date: 2026-12-31
 tags:
   - attack.defense-evasion
   - attack.t1055.012
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_tampering
@@ -437,6 +444,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: image_load
@@ -497,6 +505,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: image_load
@@ -550,6 +559,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1187
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -585,6 +595,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1027.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -625,6 +636,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1027
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -659,6 +671,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1102.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -697,6 +710,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1195.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -726,6 +740,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -754,6 +769,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1036
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -782,6 +798,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -847,6 +864,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -889,6 +907,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -942,6 +961,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1055
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -998,6 +1018,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1067,6 +1088,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1074.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1116,6 +1138,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1155,6 +1178,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1193,6 +1217,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1221,6 +1246,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1257,6 +1283,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1310,6 +1337,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1370,6 +1398,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1570
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1421,6 +1450,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1490
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_delete
