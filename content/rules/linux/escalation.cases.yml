@@ -108,3 +108,36 @@
   - |-
     node=web1 type=SYSCALL msg=audit(1767600000.1:9): arch=c000003e syscall=101 success=yes exit=0 a0=4 a1=5 a2=0 a3=3 items=0 ppid=1 pid=2 auid=0 uid=0 comm="gdb" exe="/usr/bin/gdb" key="tracing"
     node=web1 type=PROCTITLE msg=audit(1767600000.1:9): proctitle="gdb"
+
+- rule: Linux service account became another user with su
+  fires:
+  - "type=USER_START msg=audit(1766394000.627:29): pid=2795 uid=33 auid=4294967295 ses=4294967295
+    msg='op=PAM:session_open acct=\"kim\" exe=\"/bin/su\" hostname=? addr=? terminal=/dev/pts/1
+    res=success'"
+  - "type=USER_START msg=audit(1766394000.627:29): pid=2795 uid=113 auid=4294967295 ses=4294967295
+    msg='op=PAM:session_open acct=\"root\" exe=\"/usr/bin/su\" hostname=? addr=? terminal=/dev/pts/1
+    res=success'"
+  - 'Dec 22 09:00:00 web1 su[2795]: Successful su for kim by www-data'
+  - 'Dec 22 09:00:00 web1 su[2795]: (to root) mysql on pts/1'
+  - 'Dec 22 09:00:00 web1 su[2795]: pam_unix(su:session): session opened for user kim(uid=1002) by
+    (uid=33)'
+  quiet:
+  - "type=USER_START msg=audit(1766394000.627:29): pid=2795 uid=0 auid=4294967295 ses=4294967295
+    msg='op=PAM:session_open acct=\"postgres\" exe=\"/bin/su\" hostname=? addr=? terminal=/dev/pts/1
+    res=success'"
+  - "type=USER_START msg=audit(1766394000.627:29): pid=2795 uid=113 auid=1002 ses=4294967295
+    msg='op=PAM:session_open acct=\"root\" exe=\"/bin/su\" hostname=? addr=? terminal=/dev/pts/1
+    res=success'"
+  - "type=USER_START msg=audit(1766394000.627:29): pid=2795 uid=1002 auid=4294967295 ses=4294967295
+    msg='op=PAM:session_open acct=\"root\" exe=\"/bin/su\" hostname=? addr=? terminal=/dev/pts/1
+    res=success'"
+  - "type=USER_AUTH msg=audit(1766394000.627:29): pid=2795 uid=33 auid=4294967295 ses=4294967295
+    msg='op=PAM:authentication acct=\"kim\" exe=\"/bin/su\" hostname=? addr=? terminal=/dev/pts/1
+    res=failed'"
+  - "type=USER_START msg=audit(1766394000.627:29): pid=2795 uid=33 auid=4294967295 ses=4294967295
+    msg='op=PAM:session_open acct=\"kim\" exe=\"/usr/bin/sudo\" hostname=? addr=?
+    terminal=/dev/pts/1 res=success'"
+  - 'Dec 22 09:00:00 web1 su[2795]: Successful su for www-data by root'
+  - 'Dec 22 09:00:00 web1 su[2795]: FAILED SU (to root) www-data on pts/1'
+  - 'Dec 22 09:00:00 web1 su[2795]: (to root) postgres on pts/1'
+  - 'Dec 22 09:00:00 web1 su[2795]: pam_unix(su:session): session opened for user nobody by (uid=0)'

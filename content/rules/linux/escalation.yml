@@ -252,3 +252,40 @@ detection:
 falsepositives:
   - Renamed debuggers and crash reporters
 level: medium
+---
+title: Linux service account became another user with su
+id: 340dd3f1-e0b5-4abe-a266-56ae03a9165a
+status: test
+description: >
+  The account of a web server, database or similar service became a user or root with su. Services
+  do not know passwords, so an intruder probably controls the service and has found one.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.privilege-escalation
+  - attack.t1078.003
+  - watchfire.hostile
+logsource:
+  product: linux
+detection:
+  selection_audit:
+    type: USER_START
+    exe|endswith: /su
+    res: success
+    uid|re: '^([1-9]\d{0,2}|65534)$'
+    auid: [4294967295, -1, unset] # no person's logon started the process
+  su:
+    log: su
+  # Administrators work in the shells of accounts such as postgres, and syslog has no login UID to
+  # tell them apart. These accounts normally have no shell.
+  caller_name:
+    message|re: >-
+      (?x) (^Successful\ su\ for\ \S+\ by|^\(to\ \S+\)|session\ opened\ for\ user\ \S+\ by)\s
+      (www-data|wwwrun|apache|nginx|httpd?|tomcat\d*|mysql|redis|mongodb?|memcached?|
+      elasticsearch|solr|nobody)(\ on\ |\(uid=[1-9]|$)
+  caller_web_server:
+    message|re: 'session opened for user \S+ by \(uid=(33|48)\)$'
+  condition: selection_audit or (su and 1 of caller_*)
+falsepositives:
+  - A web console that checks passwords with su
+level: high
