@@ -192,3 +192,32 @@
   quiet:
   - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: pods},
      impersonatedUser: {username: bob}}
+
+- rule: Kubernetes system secrets listed by a user
+  fires:
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets,
+     namespace: kube-system}}
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets,
+     namespace: kube-system},
+     requestURI: '/api/v1/namespaces/kube-system/secrets?x=labelSelector=owner%3Dhelm'}
+  quiet:
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets,
+     namespace: shop}}
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: 'system:serviceaccount:shop:web'},
+     objectRef: {resource: secrets, namespace: kube-system}}
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets,
+     namespace: kube-system}, responseStatus: {code: 403}}
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets,
+     namespace: kube-system},
+     requestURI: '/api/v1/namespaces/kube-system/secrets?labelSelector=owner%3Dhelm'}
+
+- rule: Kubernetes request denied during impersonation
+  fires:
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets,
+     namespace: kube-system}, impersonatedUser: {username: 'system:serviceaccount:shop:web'},
+     responseStatus: {code: 403}}
+  quiet:
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets,
+     namespace: kube-system}, impersonatedUser: {username: 'system:serviceaccount:shop:web'}}
+  - {apiVersion: audit.k8s.io/v1, verb: list, user: {username: ann}, objectRef: {resource: secrets,
+     namespace: kube-system}, responseStatus: {code: 403}}

@@ -537,3 +537,59 @@ detection:
 falsepositives:
   - Administrators that elevate through impersonation
 level: medium
+---
+title: Kubernetes system secrets listed by a user
+id: 187e38ff-d582-4676-883b-64db31f718c9
+status: test
+description: >
+  A user listed the secrets of kube-system. The response includes their values, such as the tokens
+  of the cluster's own components.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.credential-access
+  - attack.t1552.007
+  - watchfire.dual-use
+logsource:
+  product: kubernetes
+  service: audit
+detection:
+  selection:
+    verb: list
+    objectRef.resource: secrets
+    objectRef.namespace: kube-system
+  manual:
+    api.status: success
+    caller_type: [user, anonymous]
+  filter_helm: # this selector returns only Helm's release records
+    requestURI|re: '^[^?]*\?labelSelector=([^&]*%2C)?owner%3Dhelm(%2C|&|$)'
+  condition: selection and manual and not filter_helm
+falsepositives:
+  - Administrators who troubleshoot a cluster component
+  - Cluster dashboards
+level: low
+---
+title: Kubernetes request denied during impersonation
+id: 488ab5e6-397a-4521-825d-c831e47a6339
+status: test
+description: >
+  A caller impersonated another account, and the request was denied. Attackers try other identities
+  to learn what each of them may do.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.discovery
+  - attack.t1069
+  - watchfire.dual-use
+logsource:
+  product: kubernetes
+  service: audit
+detection:
+  selection:
+    impersonatedUser.username|exists: true
+    api.status: denied
+  condition: selection
+falsepositives:
+  - Administrators who test a role with kubectl --as
+  - Access proxies that impersonate their users
+level: low
