@@ -134,3 +134,22 @@
   quiet:
   - {apiVersion: audit.k8s.io/v1, verb: patch, user: {username: ann}, objectRef: {resource: pods,
      subresource: status}}
+
+- rule: Kubernetes privileged pod created by a user
+  fires:
+  - {apiVersion: audit.k8s.io/v1, verb: create, user: {username: ann}, objectRef: {resource: pods,
+     namespace: shop}, requestObject: {spec: {containers: [{securityContext: {privileged: true}}]}}}
+  quiet:
+  - {apiVersion: audit.k8s.io/v1, verb: create, user: {username: ann}, objectRef: {resource: pods,
+     namespace: shop},
+     requestObject: {spec: {containers: [{securityContext: {privileged: false}}]}}}
+  - {apiVersion: audit.k8s.io/v1, verb: create, user: {username: ann},
+     objectRef: {resource: daemonsets, namespace: shop},
+     requestObject: {spec: {containers: [{securityContext: {privileged: true}}]}}}
+  - {apiVersion: audit.k8s.io/v1, verb: create,
+     user: {username: 'system:serviceaccount:kube-system:daemon-set-controller'},
+     objectRef: {resource: pods, namespace: shop},
+     requestObject: {spec: {containers: [{securityContext: {privileged: true}}]}}}
+  - {apiVersion: audit.k8s.io/v1, verb: create, user: {username: ann}, objectRef: {resource: pods,
+     namespace: shop}, requestObject: {spec: {containers: [{securityContext: {privileged: true}}]}},
+     responseStatus: {code: 403}}

@@ -395,3 +395,31 @@ detection:
 falsepositives:
   - Debugging with kubectl debug
 level: low
+---
+title: Kubernetes privileged pod created by a user
+id: 3c93faf9-1bdc-4a8c-9993-8fbd49938399
+status: test
+description: >
+  A user directly created a pod with a privileged container, which can take over its node. Agents
+  that need this privilege normally get their pods from a controller.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.privilege-escalation
+  - attack.t1611
+  - watchfire.dual-use
+logsource:
+  product: kubernetes
+  service: audit
+detection:
+  selection:
+    verb: create
+    objectRef.resource: pods
+    requestObject|re: '"privileged":\s*true'
+  manual:
+    api.status: success
+    caller_type: [user, anonymous]
+  condition: selection and manual
+falsepositives:
+  - Administrators who debug a node
+level: medium
