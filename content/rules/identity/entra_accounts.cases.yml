@@ -192,3 +192,15 @@
   quiet:
   - {activityDisplayName: Delete user, result: success,
      initiatedBy: {app: {displayName: HR provisioning}}}
+
+- rule: 'Entra ID: MFA method changed by a user'
+  fires:
+  - {activityDisplayName: User registered security info, result: success,
+     initiatedBy: {user: {userPrincipalName: Ann@example.com, ipAddress: 203.0.113.9}}}
+  - {activityDisplayName: User deleted security info, result: success,
+     initiatedBy: {user: {userPrincipalName: Ann@example.com, ipAddress: 203.0.113.9}}}
+  quiet:
+  - {activityDisplayName: User started security info registration, result: success,
+     initiatedBy: {user: {userPrincipalName: Ann@example.com, ipAddress: 203.0.113.9}}}
+  - {activityDisplayName: User registered security info, result: failure,
+     initiatedBy: {user: {userPrincipalName: Ann@example.com, ipAddress: 203.0.113.9}}}

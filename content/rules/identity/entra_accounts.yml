@@ -596,3 +596,33 @@ detection:
 falsepositives:
   - Offboarding
 level: low
+---
+title: 'Entra ID: MFA method changed by a user'
+id: 56cb4287-70e1-427b-a247-9198be8bd68d
+status: test
+description: >
+  A user registered, changed or removed one of their own authentication methods. Attackers register
+  a method to keep access to a stolen account.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1098.005
+  - watchfire.dual-use
+logsource:
+  product: watchfire
+  category: api
+detection:
+  selection:
+    api.service: entra
+    api.status: success
+    api.operation:
+      - User registered security info
+      - User updated security info
+      - User deleted security info
+      - User changed default security info
+  condition: selection
+falsepositives:
+  - A new employee
+  - A lost or replaced phone
+level: low

@@ -153,3 +153,13 @@
   quiet:
   - - {times: 3, record: {eventType: user.lifecycle.deactivate,
        actor: {alternateId: ann@example.com}, outcome: {result: SUCCESS}}}
+
+- rule: 'Okta: MFA factor enrolled'
+  fires:
+  - {eventType: user.mfa.factor.activate, actor: {alternateId: ann@example.com},
+     client: {ipAddress: 203.0.113.9}, outcome: {result: SUCCESS}}
+  quiet:
+  - {eventType: user.mfa.factor.activate, actor: {alternateId: ann@example.com},
+     client: {ipAddress: 203.0.113.9}, outcome: {result: FAILURE}}
+  - {eventType: user.session.start, actor: {alternateId: ann@example.com},
+     client: {ipAddress: 203.0.113.9}, outcome: {result: SUCCESS}}

@@ -494,3 +494,28 @@ custom_attributes:
 falsepositives:
   - A cleanup or a faulty import
 level: high
+---
+title: 'Okta: MFA factor enrolled'
+id: 5f3a1ecc-f1c3-4ad5-9ec3-013e4c8292c3
+status: test
+description: >
+  A second factor was activated for a user. Attackers enroll a factor to keep access to a stolen
+  account.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1098.005
+  - watchfire.dual-use
+logsource:
+  product: okta
+  service: okta
+detection:
+  selection:
+    eventType: user.mfa.factor.activate
+    api.status: success
+  condition: selection
+falsepositives:
+  - A new employee
+  - A lost or replaced phone
+level: low

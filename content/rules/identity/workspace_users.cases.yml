@@ -108,3 +108,13 @@
   quiet:
   - - {times: 20, record: {id: {applicationName: drive}, actor: {email: ann@example.com},
        events: [{name: delete}]}}
+
+- rule: 'Google Workspace: 2-step verification or passkey enrolled'
+  fires:
+  - {id: {applicationName: user_accounts}, actor: {email: ann@example.com}, ipAddress: 203.0.113.9,
+     events: [{name: 2sv_enroll}]}
+  - {id: {applicationName: login}, actor: {email: ann@example.com}, ipAddress: 203.0.113.9,
+     events: [{name: passkey_enrolled}]}
+  quiet:
+  - {id: {applicationName: login}, actor: {email: ann@example.com}, ipAddress: 203.0.113.9,
+     events: [{name: login_verification}]}

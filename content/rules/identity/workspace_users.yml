@@ -352,3 +352,27 @@ custom_attributes:
 falsepositives:
   - A user who empties a large trash folder
 level: medium
+---
+title: 'Google Workspace: 2-step verification or passkey enrolled'
+id: 14b752cb-2572-48a7-99fb-1ef07af1b9c2
+status: test
+description: >
+  A user turned on 2-step verification or added a passkey. Attackers enroll a factor to keep access
+  to a stolen account.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1098.005
+  - watchfire.dual-use
+logsource:
+  product: gcp
+  service: google_workspace.login
+detection:
+  selection:
+    eventName: [2sv_enroll, passkey_enrolled]
+  condition: selection
+falsepositives:
+  - A new employee
+  - A lost or replaced phone
+level: low
