@@ -9,6 +9,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -45,6 +46,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -71,6 +73,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_event
@@ -111,6 +114,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -166,6 +170,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -214,6 +219,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -250,6 +256,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -307,6 +314,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1574.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -85,6 +86,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -170,6 +172,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -193,6 +196,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -245,6 +249,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -328,6 +333,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1489
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -389,6 +395,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_event
@@ -443,6 +450,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -505,6 +513,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -557,6 +566,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_delete
@@ -616,6 +626,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -643,6 +654,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_event
@@ -736,6 +748,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -772,6 +785,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -849,6 +863,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -881,6 +896,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -931,6 +947,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -991,6 +1008,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -1017,6 +1035,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.009
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1047,6 +1066,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.009
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -1094,6 +1114,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: sysmon_status
@@ -1117,6 +1138,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: sysmon_status
@@ -1140,6 +1162,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: sysmon_error
@@ -1166,6 +1189,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1222,6 +1246,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_delete
@@ -1262,6 +1287,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_delete
@@ -1306,6 +1332,7 @@ date: 2026-12-31
 tags:
   - attack.defense-evasion
   - attack.t1070.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_delete
@@ -1329,6 +1356,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1357,6 +1385,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1112
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1455,6 +1484,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1112
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1486,6 +1516,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1512,6 +1543,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1112
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -1565,6 +1597,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1601,6 +1634,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1553.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_delete
@@ -1630,6 +1664,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1489
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -1658,6 +1693,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.001
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -61,6 +62,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -97,6 +99,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -135,6 +138,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -201,6 +205,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -244,6 +249,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.012
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -289,6 +295,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -344,6 +351,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.008
+  - watchfire.hostile
 logsource:
   product: windows
   category: file_event
@@ -392,6 +400,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.008
+  - watchfire.hostile
 logsource:
   product: windows
   category: process_creation
@@ -458,6 +467,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.015
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -518,6 +528,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -557,6 +568,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.009
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -609,6 +621,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -650,6 +663,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -699,6 +713,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1556.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -732,6 +747,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1037.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: registry_event
@@ -753,6 +769,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1037.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -781,6 +798,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -821,6 +839,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -855,6 +874,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -886,6 +906,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -917,6 +938,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: wmi_event
@@ -957,6 +979,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1007,6 +1030,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.013
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1062,6 +1086,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1546.013
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1089,6 +1114,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1137
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -1137,6 +1163,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1137
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1175,6 +1202,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1553.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_event
@@ -1219,6 +1247,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1553.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1255,6 +1284,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1326,6 +1356,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1505.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1394,6 +1425,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1439,6 +1471,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1478,6 +1511,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1574.012
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -1524,6 +1558,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1546,6 +1581,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -1638,6 +1674,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -1668,6 +1705,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1553.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_event
@@ -1708,6 +1746,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1484.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -73,6 +74,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -111,6 +113,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1570
+  - watchfire.hostile
 logsource:
   product: windows
   category: pipe_created
@@ -142,6 +145,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: pipe_created
@@ -175,6 +179,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1047
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -206,6 +211,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1047
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -230,6 +236,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -266,6 +273,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -310,6 +318,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -374,6 +383,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.014
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -419,6 +429,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -446,6 +457,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -476,6 +488,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -515,6 +528,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1570
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -549,6 +563,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1563.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -590,6 +605,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1125
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_event
@@ -639,6 +655,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -691,6 +708,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -722,6 +740,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1572
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -759,6 +778,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1090.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -784,6 +804,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1572
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -855,6 +876,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1219.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -920,6 +942,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1219.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -999,6 +1022,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1219.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: file_event
@@ -1035,6 +1059,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1219.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: dns_query
@@ -1092,6 +1117,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -1155,6 +1181,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1571
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -1238,6 +1265,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1090.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1263,6 +1291,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1296,6 +1325,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1095
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1334,6 +1364,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1133
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1365,6 +1396,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1396,6 +1428,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1433,6 +1466,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1465,6 +1499,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -1500,6 +1535,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation

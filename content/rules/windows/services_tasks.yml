@@ -9,6 +9,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -43,6 +44,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -97,6 +99,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -133,6 +136,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -166,6 +170,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -203,6 +208,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1574.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -241,6 +247,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -278,6 +285,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -328,6 +336,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -371,6 +380,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -402,6 +412,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -437,6 +448,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -460,6 +472,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_delete
@@ -498,6 +511,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -534,6 +548,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1489
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -578,6 +593,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation
@@ -629,6 +645,7 @@ date: 2026-12-27
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: process_creation

@@ -9,6 +9,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1547.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -58,6 +59,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1547.014
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -114,6 +116,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1547.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -155,6 +158,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1547.008
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -199,6 +203,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1556.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -240,6 +245,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1556.008
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -285,6 +291,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1547.012
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -310,6 +317,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1137.002
+  - watchfire.hostile
 logsource:
   product: windows
   category: registry_set
@@ -332,6 +340,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1505.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -359,6 +368,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1546.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -406,6 +416,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1546.008
+  - watchfire.hostile
 logsource:
   product: windows
   category: registry_set
@@ -467,6 +478,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1546.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -533,6 +545,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1218.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set

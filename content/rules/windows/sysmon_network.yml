@@ -10,6 +10,7 @@ date: 2026-12-27
 tags:
   - attack.command-and-control
   - attack.t1572
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -46,6 +47,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1558
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -84,6 +86,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -129,6 +132,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1021.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -174,6 +178,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1021.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -211,6 +216,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -255,6 +261,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -282,6 +289,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1018
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -310,6 +318,7 @@ date: 2026-12-27
 tags:
   - attack.privilege-escalation
   - attack.t1134.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: pipe_created
@@ -337,6 +346,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1003
+  - watchfire.hostile
 logsource:
   product: windows
   category: pipe_created
@@ -365,6 +375,7 @@ date: 2026-12-27
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: pipe_created
@@ -400,6 +411,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1552.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: pipe_created

@@ -10,6 +10,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1112
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -84,6 +85,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: registry_set
@@ -129,6 +131,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1136.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_event
@@ -160,6 +163,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -185,6 +189,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.hostile
 logsource:
   product: windows
   category: registry_set
@@ -223,6 +228,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1547.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -288,6 +294,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1547.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -322,6 +329,7 @@ date: 2026-12-27
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -351,6 +359,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -383,6 +392,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1021.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -407,6 +417,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set

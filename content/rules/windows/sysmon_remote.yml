@@ -10,6 +10,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1021.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -48,6 +49,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -88,6 +90,7 @@ date: 2026-12-27
 tags:
   - attack.execution
   - attack.t1047
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -119,6 +122,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1557.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -173,6 +177,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1218.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -213,6 +218,7 @@ date: 2026-12-27
 tags:
   - attack.command-and-control
   - attack.t1071.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -257,6 +263,7 @@ date: 2026-12-27
 tags:
   - attack.exfiltration
   - attack.t1048.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -305,6 +312,7 @@ date: 2026-12-27
 tags:
   - attack.exfiltration
   - attack.t1567.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: network_connection
@@ -342,6 +350,7 @@ date: 2026-12-27
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: pipe_created
@@ -367,6 +376,7 @@ date: 2026-12-27
 tags:
   - attack.execution
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: pipe_created

@@ -10,6 +10,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1562.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -62,6 +63,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1562.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -97,6 +99,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1553.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -148,6 +151,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1564.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -193,6 +197,7 @@ date: 2026-12-27
 tags:
   - attack.impact
   - attack.t1491.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -229,6 +234,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1176.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -259,6 +265,7 @@ date: 2026-12-27
 tags:
   - attack.collection
   - attack.t1125
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
@@ -289,6 +296,7 @@ date: 2026-12-27
 tags:
   - attack.privilege-escalation
   - attack.t1574.011
+  - watchfire.dual-use
 logsource:
   product: windows
   category: registry_set
