@@ -9,6 +9,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -40,6 +41,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -69,6 +71,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -107,6 +110,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -130,6 +134,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -158,6 +163,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -181,6 +187,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136
+  - watchfire.dual-use
 correlation:
   type: temporal_ordered
   rules:
@@ -206,6 +213,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -231,6 +239,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1136
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -254,6 +263,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -279,6 +289,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -306,6 +317,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -331,6 +343,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -359,6 +372,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -395,6 +409,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -420,6 +435,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -450,6 +466,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -478,6 +495,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -501,6 +519,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -524,6 +543,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1078.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -550,6 +570,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -575,6 +596,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -597,6 +619,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -620,6 +643,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1556.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -642,6 +666,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -667,6 +692,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -699,6 +725,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -729,6 +756,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -759,6 +787,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1207
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -802,6 +831,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -827,6 +857,7 @@ date: 2026-12-31
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.hostile
 correlation:
   type: temporal
   rules:
@@ -850,6 +881,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -878,6 +910,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -904,6 +937,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1037.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -929,6 +963,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -957,6 +992,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -988,6 +1024,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1136
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security

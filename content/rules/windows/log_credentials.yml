@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -91,6 +92,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -140,6 +142,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -183,6 +186,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -225,6 +229,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -251,6 +256,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -283,6 +289,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -332,6 +339,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1555.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -367,6 +375,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -390,6 +399,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -437,6 +447,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1556.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -461,6 +472,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -485,6 +497,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1555.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security

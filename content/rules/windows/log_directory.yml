@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.006
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -42,6 +43,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.006
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -71,6 +73,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1207
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -100,6 +103,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1207
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -123,6 +127,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1207
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -145,6 +150,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1207
+  - watchfire.dual-use
 correlation:
   type: temporal_ordered
   rules:
@@ -168,6 +174,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.006
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -198,6 +205,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1222.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -237,6 +245,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1222.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -265,6 +274,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1222.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -293,6 +303,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -318,6 +329,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1484.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -349,6 +361,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1484.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -380,6 +393,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1484.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -409,6 +423,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -433,6 +448,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -457,6 +473,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1556
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -487,6 +504,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -513,6 +531,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -537,6 +556,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -566,6 +586,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1484
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -590,6 +611,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1484
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -614,6 +636,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1649
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -644,6 +667,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1649
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -669,6 +693,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1649
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -695,6 +720,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1649
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -717,6 +743,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -743,6 +770,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -775,6 +803,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -805,6 +834,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -830,6 +860,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1557.001
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -856,6 +887,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1557
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -881,6 +913,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1207
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -910,6 +943,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -966,6 +1000,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -999,6 +1034,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1136.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1030,6 +1066,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1484.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security

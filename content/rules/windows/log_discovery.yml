@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -42,6 +43,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -67,6 +69,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069.001
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -94,6 +97,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -119,6 +123,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -145,6 +150,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1201
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -173,6 +179,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -198,6 +205,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069.002
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -225,6 +233,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -254,6 +263,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -280,6 +290,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -317,6 +328,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -349,6 +361,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -380,6 +393,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -418,6 +432,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -443,6 +458,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -469,6 +485,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1482
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -498,6 +515,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1018
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -527,6 +545,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1018
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -553,6 +572,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -584,6 +604,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1069.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security

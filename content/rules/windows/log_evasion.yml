@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -33,6 +34,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -55,6 +57,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -82,6 +85,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -112,6 +116,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -143,6 +148,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -166,6 +172,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -221,6 +228,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.006
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -252,6 +260,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: firewall-as
@@ -281,6 +290,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: firewall-as
@@ -310,6 +320,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: firewall-as
@@ -360,6 +371,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: firewall-as
@@ -399,6 +411,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: firewall-as
@@ -430,6 +443,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: firewall-as
@@ -464,6 +478,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -487,6 +502,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -512,6 +528,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -538,6 +555,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -562,6 +580,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -610,6 +629,7 @@ date: 2026-12-31
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -634,6 +654,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -655,6 +676,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -676,6 +698,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -700,6 +723,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003
+  - watchfire.hostile
 logsource:
   product: windows
   service: windefend
@@ -741,6 +765,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1219
+  - watchfire.hostile
 logsource:
   product: windows
   service: windefend
@@ -777,6 +802,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1486
+  - watchfire.hostile
 logsource:
   product: windows
   service: windefend
@@ -803,6 +829,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -827,6 +854,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -852,6 +880,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: windefend
@@ -877,6 +906,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -901,6 +931,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -925,6 +956,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: msexchange-management
@@ -34,6 +35,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: msexchange-management
@@ -61,6 +63,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: msexchange-management
@@ -86,6 +89,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1114.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: msexchange-management
@@ -121,6 +125,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1114.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: msexchange-management
@@ -147,6 +152,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.008
+  - watchfire.dual-use
 logsource:
   product: windows
   service: msexchange-management
@@ -169,6 +175,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.003
+  - watchfire.hostile
 logsource:
   product: windows
   service: msexchange-management
@@ -202,6 +209,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: msexchange-management

@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -48,6 +49,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -81,6 +83,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -111,6 +114,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -140,6 +144,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -182,6 +187,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.006
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -214,6 +220,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -241,6 +248,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -271,6 +279,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -296,6 +305,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 correlation:
   type: temporal_ordered
   rules:
@@ -321,6 +331,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:

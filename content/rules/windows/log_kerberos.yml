@@ -12,6 +12,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -46,6 +47,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1558.003
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -72,6 +74,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.003
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -98,6 +101,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -129,6 +133,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.003
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -154,6 +159,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -180,6 +186,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -213,6 +220,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -236,6 +244,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -268,6 +277,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -290,6 +300,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.003
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -313,6 +324,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1649
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -338,6 +350,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -360,6 +373,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -395,6 +409,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -420,6 +435,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.001
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -445,6 +461,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - watchfire.hostile
 correlation:
   type: value_count
   rules:
@@ -472,6 +489,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -497,6 +515,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.hostile
 correlation:
   type: value_count
   rules:
@@ -522,6 +541,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -550,6 +570,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1210
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -577,6 +598,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1210
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -602,6 +624,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1210
+  - watchfire.hostile
 correlation:
   type: event_count
   rules:
@@ -627,6 +650,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1018
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -653,6 +677,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1018
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -680,6 +705,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1558
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -705,6 +731,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1558
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1078
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -51,6 +52,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1078
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -90,6 +92,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1078.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -118,6 +121,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -140,6 +144,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1078
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -162,6 +167,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1078.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -185,6 +191,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1133
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -229,6 +236,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1078
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -251,6 +259,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1078
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -278,6 +287,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -300,6 +310,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -324,6 +335,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -349,6 +361,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -371,6 +384,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.001
+  - watchfire.hostile
 correlation:
   type: event_count
   rules:
@@ -397,6 +411,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -422,6 +437,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -449,6 +465,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -494,6 +511,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - watchfire.hostile
 correlation:
   type: value_count
   rules:
@@ -520,6 +538,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.001
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -546,6 +565,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -573,6 +593,7 @@ date: 2026-12-31
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -601,6 +622,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - watchfire.hostile
 correlation:
   type: value_count
   rules:
@@ -626,6 +648,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.001
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -652,6 +675,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -677,6 +701,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -702,6 +727,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -725,6 +751,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -750,6 +777,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -782,6 +810,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1550.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -805,6 +834,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1550.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -830,6 +860,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -852,6 +883,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -878,6 +910,7 @@ date: 2026-12-31
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -901,6 +934,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1572
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -950,6 +984,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1047
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -977,6 +1012,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1001,6 +1037,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -1027,6 +1064,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1055,6 +1093,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -1083,6 +1122,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -1118,6 +1158,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: openssh
@@ -1142,6 +1183,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
   service: openssh
@@ -1166,6 +1208,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.001
+  - watchfire.hostile
 correlation:
   type: event_count
   rules:
@@ -1191,6 +1234,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -1212,6 +1256,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.001
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -1236,6 +1281,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1550.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1262,6 +1308,7 @@ date: 2026-12-27
 tags:
   - attack.privilege-escalation
   - attack.t1134.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1294,6 +1341,7 @@ date: 2026-12-27
 tags:
   - attack.initial-access
   - attack.t1078
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1333,6 +1381,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1562.010
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1360,6 +1409,7 @@ date: 2026-12-27
 tags:
   - attack.initial-access
   - attack.t1133
+  - watchfire.dual-use
 logsource:
   product: windows
   service: terminalservices-localsessionmanager
@@ -1401,6 +1451,7 @@ date: 2026-12-31
 tags:
   - attack.initial-access
   - attack.t1133
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -1453,6 +1504,7 @@ date: 2026-12-31
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 correlation:
   type: temporal_ordered
   rules:
@@ -1478,6 +1530,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -1514,6 +1567,7 @@ date: 2026-12-31
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 correlation:
   type: temporal_ordered
   rules:
@@ -1537,6 +1591,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -1573,6 +1628,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1563.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1598,6 +1654,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1563.002
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:

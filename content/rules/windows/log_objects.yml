@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.008
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -53,6 +54,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -79,6 +81,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.012
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -106,6 +109,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -133,6 +137,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -160,6 +165,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1112
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -195,6 +201,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -218,6 +225,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -246,6 +254,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -282,6 +291,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -315,6 +325,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1090.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -337,6 +348,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1565.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -362,6 +374,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1222.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -394,6 +407,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -419,6 +433,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -451,6 +466,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -479,6 +495,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -522,6 +539,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -563,6 +581,7 @@ date: 2026-12-27
 tags:
   - attack.privilege-escalation
   - attack.t1134.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security

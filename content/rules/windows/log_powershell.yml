@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -83,6 +84,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1105
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -134,6 +136,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1027.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -180,6 +183,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1027.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -222,6 +226,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1620
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -255,6 +260,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1055
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -284,6 +290,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -327,6 +334,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -365,6 +373,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -413,6 +422,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.010
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_classic_start
@@ -435,6 +445,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_classic_start
@@ -458,6 +469,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_classic_start
@@ -480,6 +492,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1197
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -523,6 +536,7 @@ date: 2026-12-27
 tags:
   - attack.execution
   - attack.t1059.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_classic_start

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -46,6 +47,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -75,6 +77,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -101,6 +104,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.006
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -127,6 +131,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1558.003
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -156,6 +161,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -207,6 +213,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -257,6 +264,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1056.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -297,6 +305,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1056.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -323,6 +332,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1113
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -361,6 +371,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1040
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -402,6 +413,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -441,6 +453,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1115
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -480,6 +493,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1550.003
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -507,6 +521,7 @@ date: 2026-12-27
 tags:
   - attack.privilege-escalation
   - attack.t1134
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text

@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -59,6 +60,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -117,6 +119,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -164,6 +167,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -219,6 +223,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1069.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -264,6 +269,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1482
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -310,6 +316,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1018
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -366,6 +373,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -409,6 +417,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1201
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -455,6 +464,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1135
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -503,6 +513,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1615
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -547,6 +558,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1518.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -589,6 +601,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_classic_provider_start
@@ -611,6 +624,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1016
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -662,6 +676,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1049
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -706,6 +721,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1033
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -742,6 +758,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1082
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text

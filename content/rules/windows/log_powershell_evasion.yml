@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -39,6 +40,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -72,6 +74,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -107,6 +110,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -151,6 +155,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -176,6 +181,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -212,6 +218,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -255,6 +262,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -301,6 +309,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -332,6 +341,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -373,6 +383,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -416,6 +427,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -454,6 +466,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -483,6 +496,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1564.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -522,6 +536,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1553.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -564,6 +579,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1490
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -596,6 +612,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1486
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -647,6 +664,7 @@ date: 2026-12-22
 tags:
   - attack.exfiltration
   - attack.t1048.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text

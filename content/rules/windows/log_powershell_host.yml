@@ -10,6 +10,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1057
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -54,6 +55,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1552.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -100,6 +102,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1552.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -140,6 +143,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1555.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -184,6 +188,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1083
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -223,6 +228,7 @@ date: 2026-12-27
 tags:
   - attack.collection
   - attack.t1560.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -264,6 +270,7 @@ date: 2026-12-27
 tags:
   - attack.collection
   - attack.t1114.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -302,6 +309,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1570
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -340,6 +348,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1654
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -73,6 +74,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -124,6 +126,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -148,6 +151,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1547.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -195,6 +199,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.013
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -236,6 +241,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.012
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -267,6 +273,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -315,6 +322,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -342,6 +350,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1112
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -381,6 +390,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1112
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -419,6 +429,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1112
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -446,6 +457,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -497,6 +509,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098.007
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -546,6 +559,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -601,6 +615,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -651,6 +666,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.003
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -690,6 +706,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1047
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -731,6 +748,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -757,6 +775,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -801,6 +820,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1090.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -828,6 +848,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1565.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -867,6 +888,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1222.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -918,6 +940,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -943,6 +966,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1547
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -995,6 +1019,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1021.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -1040,6 +1065,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1021.004
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -1081,6 +1107,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1484.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text

@@ -10,6 +10,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1562.006
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -53,6 +54,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1553.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -90,6 +92,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1564.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -132,6 +135,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1070.005
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -173,6 +177,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1556
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -214,6 +219,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1037.001
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -252,6 +258,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1484.002
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -296,6 +303,7 @@ date: 2026-12-27
 tags:
   - attack.impact
   - attack.t1489
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text
@@ -334,6 +342,7 @@ date: 2026-12-27
 tags:
   - attack.impact
   - attack.t1531
+  - watchfire.dual-use
 logsource:
   product: windows
   category: ps_text

@@ -9,6 +9,7 @@ date: 2026-12-27
 tags:
   - attack.lateral-movement
   - attack.t1550.002
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -35,6 +36,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1557.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -59,6 +61,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1110.003
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -85,6 +88,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1003.004
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -109,6 +113,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1558.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -133,6 +138,7 @@ date: 2026-12-27
 tags:
   - attack.defense-evasion
   - attack.t1207
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -156,6 +162,7 @@ date: 2026-12-27
 tags:
   - attack.privilege-escalation
   - attack.t1134.005
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -180,6 +187,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1556.001
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -202,6 +210,7 @@ date: 2026-12-27
 tags:
   - attack.privilege-escalation
   - attack.t1574.010
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -228,6 +237,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1552.004
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -250,6 +260,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1003.005
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text

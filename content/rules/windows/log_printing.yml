@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: printservice-admin
@@ -32,6 +33,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: printservice-admin
@@ -55,6 +57,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: printservice-operational
@@ -83,6 +86,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: printservice-operational

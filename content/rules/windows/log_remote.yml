@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -47,6 +48,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1135
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -81,6 +83,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1135
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -105,6 +108,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1135
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -133,6 +137,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -161,6 +166,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1135
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -187,6 +193,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1135
+  - watchfire.dual-use
 correlation:
   type: temporal
   rules:
@@ -215,6 +222,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -242,6 +250,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -267,6 +276,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -292,6 +302,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1012
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -320,6 +331,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1187
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -355,6 +367,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -392,6 +405,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.002
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -416,6 +430,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1047
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -442,6 +457,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.002
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -468,6 +484,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -500,6 +517,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1555
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -545,6 +563,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1570
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -584,6 +603,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.006
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -616,6 +636,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1484.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -647,6 +668,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -675,6 +697,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -698,6 +721,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1222.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -724,6 +748,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1187
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -757,6 +782,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -781,6 +807,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1574.001
+  - watchfire.dual-use
 correlation:
   type: temporal
   rules:
@@ -807,6 +834,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1125
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -832,6 +860,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.006
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -858,6 +887,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1021.006
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -883,6 +913,7 @@ date: 2026-12-27
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -911,6 +942,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1187
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -946,6 +978,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1033
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -976,6 +1009,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1547.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1004,6 +1038,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1505.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1041,6 +1076,7 @@ date: 2026-12-27
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.hostile
 logsource:
   product: windows
 detection:
@@ -1079,6 +1115,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1135
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:
@@ -1107,6 +1144,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -1137,6 +1175,7 @@ date: 2026-12-27
 tags:
   - attack.discovery
   - attack.t1046
+  - watchfire.dual-use
 correlation:
   type: value_count
   rules:

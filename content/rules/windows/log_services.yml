@@ -11,6 +11,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -53,6 +54,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -94,6 +96,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -131,6 +134,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -169,6 +173,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -198,6 +203,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -231,6 +237,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -261,6 +268,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -288,6 +296,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003
+  - watchfire.hostile
 logsource:
   product: windows
 detection:
@@ -327,6 +336,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1563.002
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -354,6 +364,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.001
+  - watchfire.dual-use
 logsource:
   product: windows
 detection:
@@ -383,6 +394,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -422,6 +434,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -462,6 +475,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1040
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -490,6 +504,7 @@ date: 2026-12-22
 tags:
   - attack.command-and-control
   - attack.t1219
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -531,6 +546,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -556,6 +572,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -579,6 +596,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -605,6 +623,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -628,6 +647,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1569.002
+  - watchfire.dual-use
 correlation:
   type: temporal_ordered
   rules:

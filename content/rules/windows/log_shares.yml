@@ -10,6 +10,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1187
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -42,6 +43,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1037.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -74,6 +76,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -104,6 +107,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1546.008
+  - watchfire.hostile
 logsource:
   product: windows
   service: security
@@ -141,6 +145,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -172,6 +177,7 @@ date: 2026-12-27
 tags:
   - attack.credential-access
   - attack.t1552.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -208,6 +214,7 @@ date: 2026-12-27
 tags:
   - attack.collection
   - attack.t1114.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -240,6 +247,7 @@ date: 2026-12-27
 tags:
   - attack.impact
   - attack.t1529
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security

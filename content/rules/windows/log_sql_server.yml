@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -39,6 +40,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -72,6 +74,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1187
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -100,6 +103,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -126,6 +130,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -149,6 +154,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1136
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -174,6 +180,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -203,6 +210,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1098
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -231,6 +239,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -259,6 +268,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1078.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -297,6 +307,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -323,6 +334,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1110.001
+  - watchfire.dual-use
 correlation:
   type: event_count
   rules:
@@ -346,6 +358,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1485
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -372,6 +385,7 @@ date: 2026-12-22
 tags:
   - attack.collection
   - attack.t1005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -395,6 +409,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1078.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: dns-server
@@ -34,6 +35,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1574.001
+  - watchfire.hostile
 logsource:
   product: windows
   service: dns-server-audit
@@ -57,6 +59,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1546.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: wmi
@@ -80,6 +83,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1047
+  - watchfire.dual-use
 logsource:
   product: windows
   service: wmi
@@ -103,6 +107,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1197
+  - watchfire.dual-use
 logsource:
   product: windows
   service: bits-client
@@ -148,6 +153,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1197
+  - watchfire.dual-use
 logsource:
   product: windows
   service: bits-client
@@ -199,6 +205,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1218.007
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -226,6 +233,7 @@ date: 2026-12-22
 tags:
   - attack.impact
   - attack.t1490
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -249,6 +257,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -277,6 +286,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.003
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -303,6 +313,7 @@ date: 2026-12-22
 tags:
   - attack.initial-access
   - attack.t1091
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -326,6 +337,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -350,6 +362,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1204.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: applocker
@@ -376,6 +389,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1068
+  - watchfire.dual-use
 logsource:
   product: windows
   service: codeintegrity-operational
@@ -403,6 +417,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1505.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: iis-configuration
@@ -428,6 +443,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1574.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -455,6 +471,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: codeintegrity-operational
@@ -481,6 +498,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1552.004
+  - watchfire.dual-use
 logsource:
   product: windows
   service: certificateservicesclient-lifecycle-system
@@ -503,6 +521,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -534,6 +553,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: wmi
@@ -556,6 +576,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.002
+  - watchfire.dual-use
 logsource:
   product: windows
   service: system
@@ -588,6 +609,7 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: application
@@ -615,6 +637,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1553.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: vhdmp
@@ -642,6 +665,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1197
+  - watchfire.dual-use
 logsource:
   product: windows
   service: bits-client
@@ -712,6 +736,7 @@ date: 2026-12-27
 tags:
   - attack.persistence
   - attack.t1197
+  - watchfire.dual-use
 logsource:
   product: windows
   service: bits-client

@@ -10,6 +10,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -60,6 +61,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -101,6 +103,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -142,6 +145,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -174,6 +178,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -199,6 +204,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -221,6 +227,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1053.005
+  - watchfire.dual-use
 correlation:
   type: temporal_ordered
   rules:
@@ -244,6 +251,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -289,6 +297,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
+  - watchfire.dual-use
 logsource:
   product: windows
   service: security
@@ -322,6 +331,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: taskscheduler
@@ -366,6 +376,7 @@ date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: taskscheduler
@@ -399,6 +410,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1070
+  - watchfire.dual-use
 logsource:
   product: windows
   service: taskscheduler
@@ -421,6 +433,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1053.005
+  - watchfire.dual-use
 correlation:
   type: temporal_ordered
   rules:
@@ -445,6 +458,7 @@ date: 2026-12-22
 tags:
   - attack.execution
   - attack.t1053.005
+  - watchfire.dual-use
 logsource:
   product: windows
   service: taskscheduler
