@@ -34,6 +34,10 @@
   quiet:
     - {Channel: Security, EventID: 4741, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: WS9$}
+    - {Channel: Security, EventID: 4720, Computer: ws1.example, TargetUserName: 'HomeGroupUser$',
+       SubjectUserName: 'WS1$'}
+    - {Channel: Security, EventID: 4720, Computer: ws1.example, TargetUserName: 'PARTNER$',
+       UserAccountControl: '%%2082 %%2086'}
 - rule: Computer account created by a user account
   fires:
     - {Channel: Security, EventID: 4741, Computer: dc1.example, SubjectUserName: kim,
@@ -83,6 +87,8 @@
   quiet:
     - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserName: kim,
        TargetUserName: lee}
+    - {Channel: Security, EventID: 4726, Computer: ws1.example, TargetUserName: defaultuser0,
+       SubjectUserSid: S-1-5-18}
 - rule: Account disabled or deleted, or its password reset
   fires:
     - {Channel: Security, EventID: 4725, Computer: dc1.example, SubjectUserName: kim,

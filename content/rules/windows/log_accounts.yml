@@ -118,9 +118,14 @@ detection:
   selection:
     EventID: 4720
     TargetUserName|endswith: '$'
-  condition: selection
+  filter_homegroup:
+    TargetUserName: HomeGroupUser$
+    SubjectUserName|endswith: '$'
+  filter_trust:
+    UserAccountControl|contains: '%%2086'
+  condition: selection and not 1 of filter_*
 falsepositives:
-  - Domain trust accounts
+  - Unlikely
 level: high
 ---
 title: Computer account created by a user account
@@ -272,7 +277,11 @@ detection:
     EventID:
       - 4726
       - 4743
-  condition: selection
+  # Windows runs its first-boot screens under a temporary account.
+  filter_setup:
+    TargetUserName|re: '^defaultuser\d+$'
+    SubjectUserSid: S-1-5-18
+  condition: selection and not filter_setup
 falsepositives:
   - Employees who leave
 level: informational

@@ -36,6 +36,9 @@
        ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x1410',
        ProcessName: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe',
        SubjectUserSid: S-1-5-18}
+    - {Channel: Security, EventID: 4656, Computer: ws1.example, ObjectType: Process,
+       ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x1410',
+       ProcessName: 'C:\Windows\System32\Taskmgr.exe'}
 - rule: SAM or LSA secrets registry keys accessed
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,

@@ -75,6 +75,14 @@ detection:
     ProcessName|endswith: ['\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\node.exe']
     SubjectUserSid: S-1-5-18
     AccessMask: ['0x410', '0x1010', '0x1410']
+  # These programs list all processes. A dump needs a handle with more rights.
+  filter_listing:
+    ProcessName:
+      - 'C:\Windows\System32\Taskmgr.exe'
+      - 'C:\Windows\System32\perfmon.exe'
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
+    AccessMask: ['0x1010', '0x1410']
   condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Antivirus software

@@ -236,6 +236,8 @@
   quiet:
     - {Channel: Security, EventID: 5152, Computer: fs1.example, Direction: '%%14593',
        SourceAddress: 10.0.0.9, DestPort: '22'}
+    - {Channel: Security, EventID: 5152, Computer: ws1.example, Direction: '%%14592', Protocol: 17,
+       SourcePort: '53', DestPort: '51234'}
 - rule: Port scan blocked by Windows Firewall
   fires:
     - - {Channel: Security, EventID: 5152, Computer: dc1.example, Direction: '%%14592',

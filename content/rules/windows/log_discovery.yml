@@ -442,7 +442,12 @@ detection:
       - 5152
       - 5157
     Direction: '%%14592'
-  condition: selection
+  # Late answers of DNS and QUIC servers arrive at many different client ports.
+  filter_answer:
+    Protocol: 17
+    SourcePort: [53, 443]
+    DestPort|gte: 49152
+  condition: selection and not filter_answer
 falsepositives:
   - Ordinary network noise
 level: informational

@@ -110,9 +110,22 @@
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
        Computer: fs1.example, RuleName: x, Action: 3, ApplicationPath: 'C:\Users\Public\a.exe'}
+    - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
+       Computer: ws1.example, Action: 3, ApplicationPath: 'C:\Windows\Temp\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
        Computer: fs1.example, RuleName: x, Action: 3, ApplicationPath: 'C:\Program Files\a\a.exe'}
+    - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
+       Computer: ws1.example, Action: 3,
+       ApplicationPath: 'C:\Users\kim\AppData\Local\Temp\7zS1A2B\setup.exe'}
+- rule: Windows Firewall rule for a downloaded or unpacked program
+  fires:
+    - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
+       Computer: ws1.example, Action: 3,
+       ApplicationPath: 'C:\Users\kim\AppData\Local\Temp\7zS1A2B\setup.exe'}
+  quiet:
+    - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2004,
+       Computer: ws1.example, Action: 3, ApplicationPath: 'C:\Windows\Temp\a.exe'}
 - rule: All Windows Firewall rules deleted or reset
   fires:
     - {Channel: Microsoft-Windows-Windows Firewall With Advanced Security/Firewall, EventID: 2033,
@@ -167,6 +180,10 @@
        Computer: dc1.example,
        Old Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x5',
        New Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Features\TamperProtection = 0x4'}
+    - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
+       Computer: ws1.example,
+       NewValue: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Real-Time
+         Protection\DisableScriptScanning = 0x1'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example,
@@ -178,6 +195,19 @@
     - {Channel: 'Microsoft-Windows-Windows Defender/Operational', EventID: 5007,
        Computer: dc1.example, Old Value: 'Default\PUAProtection = 0x0',
        New Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\PUAProtection = 0x0'}
+    - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
+       Computer: ws1.example,
+       NewValue: 'HKLM\SOFTWARE\Microsoft\Windows Defender\SpyNet\SubmitSamplesConsent = 0x2'}
+- rule: Optional Defender feature disabled
+  fires:
+    - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
+       Computer: ws1.example,
+       NewValue: 'HKLM\SOFTWARE\Microsoft\Windows Defender\SpyNet\SubmitSamplesConsent = 0x2'}
+  quiet:
+    - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
+       Computer: ws1.example,
+       NewValue: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Real-Time
+         Protection\DisableScriptScanning = 0x1'}
 - rule: Defender tamper protection reset
   fires:
     - {Channel: 'Microsoft-Windows-Windows Defender/Operational', EventID: 5007,
@@ -194,9 +224,26 @@
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5013,
        Computer: fs1.example,
        Value: HKLM\SOFTWARE\Microsoft\Windows Defender\DisableAntiSpyware = 0x1}
+    - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5013,
+       Computer: ws1.example,
+       Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Real-Time
+         Protection\DisableRealtimeMonitoring = 0x1'}
   quiet:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5007,
        Computer: fs1.example}
+    - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5013,
+       Computer: ws1.example,
+       Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\SpyNet\SpyNetReporting = 0x2'}
+- rule: Defender tamper protection ignored a setting
+  fires:
+    - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5013,
+       Computer: ws1.example,
+       Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\SpyNet\SpyNetReporting = 0x2'}
+  quiet:
+    - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 5013,
+       Computer: ws1.example,
+       Value: 'HKLM\SOFTWARE\Microsoft\Windows Defender\Real-Time
+         Protection\DisableRealtimeMonitoring = 0x1'}
 - rule: File restored from Defender quarantine
   fires:
     - {Channel: Microsoft-Windows-Windows Defender/Operational, EventID: 1009,

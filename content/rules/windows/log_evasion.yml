@@ -404,8 +404,8 @@ title: Windows Firewall rule for a program in a user-writable directory
 id: 8f0b4b03-41fd-4441-b774-edfca1bdb454
 status: test
 description: >
-  A firewall rule allows a program in a temporary, download or public directory. Malware adds such
-  rules for itself.
+  A firewall rule allows a program in a public directory or directly in a temporary directory.
+  Malware adds such rules for itself.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -427,10 +427,50 @@ detection:
       - \Users\Public\
       - \PerfLogs\
       - \Downloads\
-  condition: selection
+  installer_directory:
+    ApplicationPath|re|i: '\\Downloads\\|\\Temp\\[^\\]+\\'
+  shared_directory:
+    ApplicationPath|contains: ['\Users\Public\', '\PerfLogs\']
+  condition: selection and not (installer_directory and not shared_directory)
 falsepositives:
-  - Installers that run from a temporary directory
+  - Tools that administrators copy to a shared directory
 level: medium
+---
+title: Windows Firewall rule for a downloaded or unpacked program
+id: 9c59852c-cb59-47ee-909a-e02003894dbd
+status: test
+description: >
+  A firewall rule allows a program in Downloads or in a subdirectory of Temp. Installers and
+  portable programs ask for such rules, as does malware.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.defense-evasion
+  - attack.t1562.004
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: firewall-as
+detection:
+  selection:
+    EventID:
+      - 2004
+      - 2071
+      - 2097
+    Action: 3
+    ApplicationPath|contains:
+      - \Temp\
+      - \Users\Public\
+      - \PerfLogs\
+      - \Downloads\
+  installer_directory:
+    ApplicationPath|re|i: '\\Downloads\\|\\Temp\\[^\\]+\\'
+  shared_directory:
+    ApplicationPath|contains: ['\Users\Public\', '\PerfLogs\']
+  condition: selection and (installer_directory and not shared_directory)
+falsepositives:
+  - Installers and portable programs
+level: low
 ---
 title: All Windows Firewall rules deleted or reset
 id: 6b36029e-f332-4850-b42e-99026c8da27e
@@ -573,8 +613,8 @@ title: Defender protection setting disabled
 id: 3dadb896-c8a0-4740-9500-97c06ad7920b
 status: test
 description: >
-  A Microsoft Defender setting was changed to stop monitoring, reporting or remediation. Attackers
-  do this before running malware.
+  A Microsoft Defender setting was changed to stop monitoring, blocking or tamper protection.
+  Attackers do this before running malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -612,11 +652,72 @@ detection:
   filter_unchanged:
     OldValue|endswith: ' = 0x0'
     NewValue|endswith: ' = 0x0'
-  condition: 1 of selection* and not filter_unchanged
+  optional_feature:
+    NewValue|contains:
+      - \SpyNetReporting =
+      - \SubmitSamplesConsent =
+      - \EnableNetworkProtection =
+      - \EnableControlledFolderAccess =
+      - \PUAProtection =
+  condition: 1 of selection* and not filter_unchanged and not optional_feature
 falsepositives:
   - Installation of another antivirus product
-  - Hosts that may not send telemetry
 level: medium
+---
+title: Optional Defender feature disabled
+id: 42e9e61b-07bd-438d-a1cc-88ff6bce155e
+status: test
+description: >
+  Cloud reporting, sample submission or a feature that is off by default was turned off in Microsoft
+  Defender. Privacy settings and policies do this, as do attackers.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.defense-evasion
+  - attack.t1562.001
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: windefend
+detection:
+  selection:
+    EventID: 5007
+    NewValue|contains:
+      - \DisableAntiSpyware = 0x1
+      - \DisableAntiVirus = 0x1
+      - \DisableRealtimeMonitoring = 0x1
+      - \DisableBehaviorMonitoring = 0x1
+      - \DisableIOAVProtection = 0x1
+      - \DisableOnAccessProtection = 0x1
+      - \DisableScriptScanning = 0x1
+      - \DisableBlockAtFirstSeen = 0x1
+      - \SpyNetReporting = 0x0
+      - \SpynetReporting = 0x0
+      - \SubmitSamplesConsent = 0x2
+      - \EnableNetworkProtection = 0x0
+      - \EnableControlledFolderAccess = 0x0
+      - \PUAProtection = 0x0
+      - \TamperProtection = 0x4
+  # Setup resets tamper protection from 0x1 or 0x2 to 0x0.
+  selection_tamper:
+    EventID: 5007
+    OldValue|endswith: \TamperProtection = 0x5
+    NewValue|endswith: \TamperProtection = 0x0
+  # Defender logs a change when it first stores a default.
+  filter_unchanged:
+    OldValue|endswith: ' = 0x0'
+    NewValue|endswith: ' = 0x0'
+  optional_feature:
+    NewValue|contains:
+      - \SpyNetReporting =
+      - \SubmitSamplesConsent =
+      - \EnableNetworkProtection =
+      - \EnableControlledFolderAccess =
+      - \PUAProtection =
+  condition: 1 of selection* and not filter_unchanged and optional_feature
+falsepositives:
+  - Privacy settings
+level: low
 ---
 title: Defender tamper protection reset
 id: 2b5554ee-e5bc-44bd-b024-efed7772ae65
@@ -647,8 +748,8 @@ title: Defender tamper protection blocked a change
 id: ea11d99b-1d0e-4951-a512-08ea6f1df494
 status: test
 description: >
-  Tamper protection blocked an attempt to change Microsoft Defender. An attacker may be trying to
-  disable it.
+  Tamper protection blocked an attempt to turn off a Microsoft Defender protection or to add an
+  exclusion. An attacker may be preparing to run malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -661,10 +762,41 @@ logsource:
 detection:
   selection:
     EventID: 5013
-  condition: selection
+  weakening:
+    Value|re|i: '\\(Disable\w+|TamperProtection|Exclusions\\.*)( = .*)?$'
+  protection_on:
+    Value|re|i: '\\Disable\w+ = (0x0|\(\))\s*$'
+  condition: selection and (weakening and not protection_on)
 falsepositives:
   - Policies that still set protected values
 level: medium
+---
+title: Defender tamper protection ignored a setting
+id: 5f8075b5-5018-4ce2-bb71-b3e98c29b0df
+status: test
+description: >
+  Tamper protection ignored a change that turns no protection off. Group Policy and management
+  agents cause this whenever they apply their settings.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.defense-evasion
+  - attack.t1562.001
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: windefend
+detection:
+  selection:
+    EventID: 5013
+  weakening:
+    Value|re|i: '\\(Disable\w+|TamperProtection|Exclusions\\.*)( = .*)?$'
+  protection_on:
+    Value|re|i: '\\Disable\w+ = (0x0|\(\))\s*$'
+  condition: selection and not (weakening and not protection_on)
+falsepositives:
+  - Group Policy and management agents
+level: low
 ---
 title: File restored from Defender quarantine
 id: 6931f919-8380-4741-862f-4737affbaff8

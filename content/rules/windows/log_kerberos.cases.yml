@@ -211,8 +211,19 @@
   fires:
     - {Channel: System, EventID: 38, Computer: dc1.example,
        Provider_Name: Microsoft-Windows-Kerberos-Key-Distribution-Center}
+    - {Channel: System, EventID: 38, Computer: ws1.example,
+       Provider_Name: Microsoft-Windows-Kerberos-Key-Distribution-Center}
   quiet:
     - {Channel: System, EventID: 16, Computer: dc1.example,
+       Provider_Name: Microsoft-Windows-Kerberos-Key-Distribution-Center}
+    - {Channel: System, EventID: 37, Computer: ws1.example,
+       Provider_Name: Microsoft-Windows-Kerberos-Key-Distribution-Center}
+- rule: Kerberos ticket without requester information
+  fires:
+    - {Channel: System, EventID: 37, Computer: ws1.example,
+       Provider_Name: Microsoft-Windows-Kerberos-Key-Distribution-Center}
+  quiet:
+    - {Channel: System, EventID: 38, Computer: ws1.example,
        Provider_Name: Microsoft-Windows-Kerberos-Key-Distribution-Center}
 - rule: Vulnerable Netlogon connection (Zerologon)
   fires:

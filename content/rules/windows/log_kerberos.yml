@@ -534,8 +534,8 @@ title: 'Possible noPac: ticket with an invalid PAC'
 id: fb8ac8e4-7d15-4ac5-b909-f94beac5da54
 status: test
 description: >
-  A domain controller found that a ticket's requester information is missing or does not match. The
-  noPac exploit causes this.
+  A domain controller found that a ticket has no PAC, or that its requester information does not
+  match. The noPac exploit causes this.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -555,10 +555,44 @@ detection:
       - 36
       - 37
       - 38
-  condition: selection
+  older_format:
+    EventID: [35, 37]
+  condition: selection and not older_format
 falsepositives:
   - Domains in which some controllers lack updates
 level: medium
+---
+title: Kerberos ticket without requester information
+id: a793098a-c61e-4a2b-aafe-07918a88eccb
+status: test
+description: >
+  A ticket lacks the fields that protect against noPac. A domain controller without the November
+  2021 update issued it, or it was forged.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.privilege-escalation
+  - attack.t1068
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: system
+detection:
+  selection:
+    Provider_Name:
+      - Microsoft-Windows-Kerberos-Key-Distribution-Center
+      - KDCSVC
+    EventID:
+      - 35
+      - 36
+      - 37
+      - 38
+  older_format:
+    EventID: [35, 37]
+  condition: selection and older_format
+falsepositives:
+  - Domain controllers at different patch levels
+level: low
 ---
 title: Vulnerable Netlogon connection (Zerologon)
 id: 5d0cc653-1236-4064-9d0f-4b455fd5deec

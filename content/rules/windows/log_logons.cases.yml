@@ -376,9 +376,13 @@
   fires:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, LogonType: 3, WorkstationName: kali,
        TargetUserName: lee}
+    - {Channel: Security, EventID: 4776, Computer: ws1.example, TargetUserName: kim,
+       Workstation: kali, Status: '0x0'}
   quiet:
     - {Channel: Security, EventID: 4624, Computer: fs1.example, LogonType: 3, WorkstationName: WS1,
        TargetUserName: lee}
+    - {Channel: Security, EventID: 4776, Computer: ws1.example, TargetUserName: kim,
+       Workstation: kali, Status: '0xc000006a'}
 - rule: Failed logon from a host named after an attack tool (Kali, Parrot)
   fires:
     - {Channel: Security, EventID: 4625, Computer: fs1.example, LogonType: 3, WorkstationName: kali,
@@ -388,6 +392,8 @@
   quiet:
     - {Channel: Security, EventID: 4625, Computer: fs1.example, LogonType: 3, WorkstationName: WS1,
        TargetUserName: lee}
+    - {Channel: Security, EventID: 4776, Computer: ws1.example, TargetUserName: kim,
+       Workstation: kali, Status: '0x0'}
 - rule: SSH logon to Windows
   fires:
     - {Channel: OpenSSH/Operational, EventID: 4, Computer: fs1.example, process: sshd,
@@ -499,12 +505,18 @@
        Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
        ImagePath: 'C:\Windows\System32\helper.exe'}
     - {Channel: Security, EventID: 4697, Computer: dc1.example, SubjectUserSid: S-1-5-21-1-2-3-500}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Tools\containerd.exe --address \\.\pipe\containerd'}
   quiet:
     - {Channel: System, EventID: 7045, Computer: dc1.example,
        Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
        ImagePath: '"C:\Program Files\Backup\agent.exe"'}
     - {Channel: System, EventID: 7045, Computer: dc1.example,
        Provider_Name: 'Service Control Manager', Security_UserID: S-1-5-18,
+       ImagePath: 'cmd.exe /c echo a > \\.\pipe\a'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
        ImagePath: 'cmd.exe /c echo a > \\.\pipe\a'}
 - rule: Service installed after an RDP session from the internet
   fires:

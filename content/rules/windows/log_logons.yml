@@ -1106,7 +1106,11 @@ detection:
       - nmap
       - metasploit
     LogonType: 3
-  condition: selection
+  selection_checked:
+    EventID: 4776
+    Status: '0x0'
+    Workstation: [kali, parrot, nmap]
+  condition: 1 of selection*
 falsepositives:
   - Unlikely
 level: high
@@ -1143,7 +1147,10 @@ detection:
       - kali
       - parrot
       - nmap
-  condition: selection and 1 of selection_*
+  filter_success:
+    EventID: 4776
+    Status: '0x0'
+  condition: selection and 1 of selection_* and not filter_success
 falsepositives:
   - Unlikely
 level: high
@@ -1549,8 +1556,8 @@ detection:
       ((c:\\windows|%systemroot%|\\systemroot)\\)?system32\\(driver(s|store)\\|svchost\.exe\ ))
   # These are high by themselves, and would use up the correlation before a lasting service does.
   filter_getsystem:
-    - ImagePath|contains: '\.\pipe\'
-    - ServiceFileName|contains: '\.\pipe\'
+    - ImagePath|contains|all: ['\.\pipe\', '>']
+    - ServiceFileName|contains|all: ['\.\pipe\', '>']
   condition: 1 of selection_* and not 1 of filter_*
 falsepositives:
   - Software installation

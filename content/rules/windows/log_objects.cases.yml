@@ -27,6 +27,10 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File Execution Options\a.exe,
        ObjectValueName: GlobalFlag, NewValue: '0'}
+    - {Channel: Security, EventID: 4657, Computer: ws1.example,
+       ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Image File
+         Execution Options\a.exe',
+       ObjectValueName: Debugger, NewValue: '-', OperationType: '%%1906'}
 - rule: Winlogon shell or userinit changed (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
@@ -36,6 +40,9 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon,
        ObjectValueName: LastUsedUsername, NewValue: lee}
+    - {Channel: Security, EventID: 4657, Computer: ws1.example,
+       ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Winlogon',
+       ObjectValueName: Shell, NewValue: explorer.exe}
 - rule: LSA package added (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
@@ -50,9 +57,24 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\SecurityProviders\WDigest,
        ObjectValueName: UseLogonCredential, NewValue: '1'}
+    - {Channel: Security, EventID: 4657, Computer: ws1.example,
+       ObjectName: '\REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\Lsa', ObjectValueName: RunAsPPL,
+       NewValue: '0'}
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: x, NewValue: '1'}
+    - {Channel: Security, EventID: 4657, Computer: ws1.example,
+       ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows\CurrentVersion\Policies\System',
+       ObjectValueName: LocalAccountTokenFilterPolicy, NewValue: '1'}
+- rule: Remote UAC disabled (registry event 4657)
+  fires:
+    - {Channel: Security, EventID: 4657, Computer: ws1.example,
+       ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows\CurrentVersion\Policies\System',
+       ObjectValueName: LocalAccountTokenFilterPolicy, NewValue: '1'}
+  quiet:
+    - {Channel: Security, EventID: 4657, Computer: ws1.example,
+       ObjectName: '\REGISTRY\MACHINE\SYSTEM\ControlSet001\Control\Lsa', ObjectValueName: RunAsPPL,
+       NewValue: '0'}
 - rule: Account hidden from the logon screen (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
@@ -61,6 +83,10 @@
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: lee, NewValue: '0'}
+    - {Channel: Security, EventID: 4657, Computer: ws1.example,
+       ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\Winlogon\SpecialAccounts\UserList',
+       ObjectValueName: kim, NewValue: '-', OperationType: '%%1906'}
 - rule: RDP or session shadowing enabled (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
@@ -89,6 +115,12 @@
   quiet:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SOFTWARE\x, ObjectValueName: x, NewValue: a.dll}
+    - {Channel: Security, EventID: 4657, Computer: ws1.example,
+       ObjectName: '\REGISTRY\MACHINE\SOFTWARE\Microsoft\Windows NT\CurrentVersion\Windows',
+       ObjectValueName: AppInit_DLLs, NewValue: ''}
+    - {Channel: Security, EventID: 4657, Computer: ws1.example,
+       ObjectName: '\REGISTRY\USER\S-1-5-21-1-2-3-1001\Control Panel\Desktop',
+       ObjectValueName: SCRNSAVE.EXE, NewValue: 'C:\Windows\system32\scrnsave.scr'}
 - rule: Port proxy configured (registry event 4657)
   fires:
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
@@ -98,6 +130,9 @@
     - {Channel: Security, EventID: 4657, Computer: fs1.example,
        ObjectName: \REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\Tcpip, ObjectValueName: x,
        NewValue: '0'}
+    - {Channel: Security, EventID: 4657, Computer: ws1.example,
+       ObjectName: '\REGISTRY\MACHINE\SYSTEM\ControlSet001\Services\PortProxy\v4tov4\tcp',
+       ObjectValueName: '*/80', NewValue: '-', OperationType: '%%1906'}
 - rule: Hosts file written (file event 4663)
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
@@ -147,9 +182,20 @@
        PrivilegeList: SeDebugPrivilege, ProcessName: 'C:\Users\Public\a.exe'}
     - {Channel: Security, EventID: 4703, Computer: ws1.example, SubjectUserName: kim,
        EnabledPrivilegeList: SeDebugPrivilege, ProcessName: 'C:\Users\Public\a.exe'}
+    - {Channel: Security, EventID: 4673, Computer: ws1.example, PrivilegeList: SeTcbPrivilege,
+       ProcessName: 'C:\Windows\Temp\m.exe'}
   quiet:
     - {Channel: Security, EventID: 4673, Computer: fs1.example, SubjectUserName: lee,
        PrivilegeList: SeDebugPrivilege, ProcessName: 'C:\Windows\System32\Taskmgr.exe'}
+    - {Channel: Security, EventID: 4673, Computer: ws1.example, PrivilegeList: SeTcbPrivilege,
+       ProcessName: 'C:\Users\kim\AppData\Local\Temp\is-4F2K1.tmp\setup.tmp'}
+- rule: Sensitive privilege used by an unpacked program
+  fires:
+    - {Channel: Security, EventID: 4673, Computer: ws1.example, PrivilegeList: SeTcbPrivilege,
+       ProcessName: 'C:\Users\kim\AppData\Local\Temp\is-4F2K1.tmp\setup.tmp'}
+  quiet:
+    - {Channel: Security, EventID: 4673, Computer: ws1.example, PrivilegeList: SeTcbPrivilege,
+       ProcessName: 'C:\Windows\Temp\m.exe'}
 - rule: Service opened to change its permissions
   fires:
     - {Channel: Security, EventID: 4674, Computer: ws1.example, SubjectUserName: kim,

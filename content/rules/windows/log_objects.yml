@@ -94,7 +94,9 @@ detection:
     ObjectValueName:
       - Debugger
       - MonitorProcess
-  condition: selection
+  filter_deleted:
+    OperationType: '%%1906'
+  condition: selection and not filter_deleted
 falsepositives:
   - Developers who debug programs
 level: high
@@ -121,7 +123,12 @@ detection:
       - Shell
       - Userinit
       - Taskman
-  condition: selection
+  filter_default:
+    NewValue:
+      - explorer.exe
+      - 'C:\Windows\system32\userinit.exe'
+      - 'C:\Windows\system32\userinit.exe,'
+  condition: selection and not filter_default
 falsepositives:
   - Kiosks
 level: high
@@ -158,8 +165,8 @@ title: Credential protection weakened (registry event 4657)
 id: 78d23cd4-fac2-47ec-bce7-3894655bf2cb
 status: test
 description: >
-  A registry value enabled WDigest or LM hashes, or disabled LSA protection or remote UAC. This
-  prepares credential theft.
+  A registry value enabled WDigest, LM hashes, Restricted Admin mode or DSRM logons, or disabled LSA
+  protection. This prepares credential theft.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -186,10 +193,51 @@ detection:
       - NoLMHash
       - RunAsPPL
     NewValue: '0'
-  condition: selection and 1 of selection_*
+  remote_uac:
+    ObjectValueName: LocalAccountTokenFilterPolicy
+  condition: selection and 1 of selection_* and not remote_uac
 falsepositives:
   - Very old applications
 level: high
+---
+title: Remote UAC disabled (registry event 4657)
+id: c72b944e-439a-4b1e-9153-36423f65b4ce
+status: test
+description: >
+  Remote UAC was turned off, so local administrators keep their full rights over the network.
+  Setting up WinRM does this, and it also allows pass-the-hash.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.defense-evasion
+  - attack.t1112
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4657
+  selection_on:
+    ObjectValueName:
+      - UseLogonCredential
+      - LocalAccountTokenFilterPolicy
+      - DsrmAdminLogonBehavior
+    NewValue:
+      - '1'
+      - '2'
+  selection_off:
+    ObjectValueName:
+      - DisableRestrictedAdmin
+      - NoLMHash
+      - RunAsPPL
+    NewValue: '0'
+  remote_uac:
+    ObjectValueName: LocalAccountTokenFilterPolicy
+  condition: selection and 1 of selection_* and remote_uac
+falsepositives:
+  - WinRM setup
+level: low
 ---
 title: Account hidden from the logon screen (registry event 4657)
 id: 4bd98ee2-41c9-44d7-907e-544dea256439
@@ -209,7 +257,9 @@ detection:
   selection:
     EventID: 4657
     ObjectName|contains: \Winlogon\SpecialAccounts\UserList
-  condition: selection
+  filter_deleted:
+    OperationType: '%%1906'
+  condition: selection and not filter_deleted
 falsepositives:
   - Service accounts
 level: high
@@ -309,7 +359,12 @@ detection:
       - \Microsoft\Netsh
       - \Session Manager\AppCertDlls
       - \Command Processor
-  condition: selection and 1 of selection_*
+  filter_empty:
+    NewValue: ''
+  filter_screen_saver:
+    ObjectValueName: SCRNSAVE.EXE
+    NewValue|re|i: '^(c:\\windows\\system32\\)?\w+\.scr$'
+  condition: selection and 1 of selection_* and not 1 of filter_*
 falsepositives:
   - Legacy software
   - Developer tools
@@ -333,7 +388,9 @@ detection:
   selection:
     EventID: 4657
     ObjectName|contains: \Services\PortProxy\
-  condition: selection
+  filter_deleted:
+    OperationType: '%%1906'
+  condition: selection and not filter_deleted
 falsepositives:
   - Administrators of small networks
 level: high
@@ -488,8 +545,8 @@ title: Sensitive privilege used by a program in a user-writable directory
 id: b8758fec-f2f7-4c6f-ae50-3a8d9c9ab5c8
 status: test
 description: >
-  A program in a temporary or user directory used the debug, TCB or driver privilege. Credential
-  dumpers need these privileges.
+  A program in a user directory, or directly in a temporary directory, used the debug, TCB or driver
+  privilege. Credential dumpers need these privileges.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -523,10 +580,58 @@ detection:
     ProcessName|contains:
       - '\Users\Public\'
       - '\PerfLogs\'
-  condition: 1 of selection*
+  unpacked:
+    ProcessName|re|i: '\\Temp\\[^\\]+\\'
+  condition: 1 of selection* and not unpacked
 falsepositives:
-  - Installers that run from a temporary directory
+  - Tools that are started from Downloads or the desktop
 level: medium
+---
+title: Sensitive privilege used by an unpacked program
+id: 2f5d7f47-642a-4827-8258-44fe3da88a1c
+status: test
+description: >
+  A program in a subdirectory of Temp used the debug, TCB or driver privilege. Installers and
+  Windows servicing run from there.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.privilege-escalation
+  - attack.t1134
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID:
+      - 4673
+      - 4674
+    PrivilegeList|contains:
+      - SeDebugPrivilege
+      - SeTcbPrivilege
+      - SeLoadDriverPrivilege
+    ProcessName|contains:
+      - \Temp\
+      - \Users\Public\
+      - \Downloads\
+      - \Desktop\
+      - \PerfLogs\
+  selection_enabled:
+    EventID: 4703
+    EnabledPrivilegeList|contains:
+      - SeDebugPrivilege
+      - SeTcbPrivilege
+      - SeLoadDriverPrivilege
+    ProcessName|contains:
+      - '\Users\Public\'
+      - '\PerfLogs\'
+  unpacked:
+    ProcessName|re|i: '\\Temp\\[^\\]+\\'
+  condition: 1 of selection* and unpacked
+falsepositives:
+  - Installers
+level: low
 ---
 title: Service opened to change its permissions
 id: 1fcbbece-5719-4288-80ec-96f94c1f624e

@@ -4,9 +4,17 @@
        ScriptBlockText: Invoke-Mimikatz -DumpCreds}
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'rundll32 C:\Windows\System32\comsvcs.dll, MiniDump 624 a.dmp full'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '.\mimikatz.exe'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-Process lsass | Select CPU'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '# Protect lsass against credential dumping with tools such as Mimikatz'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: regsvr32 /s comsvcs.dll}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '$native::MiniDumpWriteDump($app.Handle, $app.Id, $file, 2, 0, 0, 0)'}
 - rule: SAM or SECURITY hive dumped with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -14,6 +22,10 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: reg query HKLM\SOFTWARE}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'icacls C:\Windows\System32\config\SAM'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Copy-Item .\config\security.xml D:\App'}
 - rule: Active Directory database (ntds.dit) copied with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -21,13 +33,20 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADDomainController}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: '(Get-Item C:\Windows\NTDS\ntds.dit).Length'}
 - rule: DCSync with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADReplAccount -All -Server dc1}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "function Invoke-DcSync {\n  <#
+         .EXAMPLE\n    Invoke-DcSync\n  #>\n}\nInvoke-DcSync"}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-ADReplicationFailure -Target dc1}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "function Invoke-DcSync {\n  <# .EXAMPLE\n    Invoke-DcSync\n  #>\n}"}
 - rule: Kerberoasting or AS-REP roasting with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -90,6 +109,8 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: netsh interface show interface}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: netsh trace show status}
 - rule: Certificate and private key exported with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -129,3 +150,6 @@
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        Path: 'C:\Windows\ccmcache\1a\deploy.ps1',
        ScriptBlockText: '[Native]::ImpersonateLoggedOnUser($token)'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'namespace Ansible.AccessToken { static extern bool
+         ImpersonateLoggedOnUser(IntPtr token); }'}

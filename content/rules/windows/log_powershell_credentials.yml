@@ -10,28 +10,39 @@ date: 2026-12-22
 tags:
   - attack.credential-access
   - attack.t1003.001
-  - watchfire.dual-use
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
 detection:
   selection:
     ScriptBlockText|contains:
-      - Mimikatz
-      - sekurlsa
+      - Invoke-Mimikatz
+      - 'sekurlsa::'
       - 'lsadump::'
       - 'privilege::debug'
-      - MiniDumpWriteDump
       - Out-Minidump
-      - 'comsvcs.dll'
       - Invoke-PowerDump
       - Get-PassHashes
       - Invoke-NanoDump
       - Invoke-Kekeo
-      - 'DumpCreds'
+      - '-DumpCreds'
+  selection_program:
+    ScriptBlockText|contains: mimikatz
+    ScriptBlockText|re|i: '(^|[;&\n]|\.\\|value=")\s*([^\s"'']*\\)?mimikatz(\.exe)?(\s|$)'
+  selection_library:
+    ScriptBlockText|contains: comsvcs
+    ScriptBlockText|re|i: 'comsvcs(\.dll)?["''`,\s]+(MiniDump|#[-+\d])'
+  selection_api:
+    ScriptBlockText|contains|all:
+      - MiniDumpWriteDump
+      - lsass
   selection_process:
     ScriptBlockText|contains: lsass
-    ScriptBlockText|re: '(?i)(procdump|rdrleakdiag|createdump)[^\n]*lsass|lsass[^\n]*(dump|\.dmp)'
+    ScriptBlockText|re|i:
+      - '(procdump|rdrleakdiag|createdump)[^\n]*lsass'
+      - 'lsass[\w.-]*\.dmp'
+      - '\b(Get-Process|gps|ps)\s[^\n]*lsass[^\n]*(dump|\.dmp)'
   condition: 1 of selection*
 falsepositives:
   - Authorized penetration tests
@@ -59,7 +70,8 @@ detection:
       - config\
     ScriptBlockText|re:
       - '(?i)reg(\.exe)?\s+(save|export)\s+(hklm|hkey_local_machine)\\(sam|security|system)\b'
-      - '(?i)config\\(sam|security)\b'
+      - '(?i)(copy|\bcp\b|esentutl|Content|Read|Open)[^\n]*config\\(sam|security)([^\w.\\]|$)'
+      - '(?i)ShadowCopy[^\n]*config\\(sam|security)\b'
       - '(?i)(Get-ItemProperty|Get-ChildItem|gci|dir)[^\n]*HKLM:\\(SAM|SECURITY)\\'
   condition: selection
 falsepositives:
@@ -84,12 +96,14 @@ logsource:
 detection:
   selection:
     ScriptBlockText|contains:
-      - ntds.dit
       - 'ac i ntds'
       - Invoke-NinjaCopy
       - Get-ADDBAccount
       - Copy-VSS
-  condition: selection
+  selection_copy:
+    ScriptBlockText|contains: ntds.dit
+    ScriptBlockText|re|i: '(?s)(copy|\bcp\b|esentutl|ReadAllBytes|Compress-).{0,200}ntds\.dit'
+  condition: 1 of selection*
 falsepositives:
   - Preparing installation media for a domain controller
 level: high
@@ -115,7 +129,12 @@ detection:
       - Invoke-DCSync
       - 'lsadump::dcsync'
       - Add-ADReplNgcKey
-  condition: selection
+  # Loading a toolkit logs its functions without running them. The toolkit rule reports that.
+  definition:
+    ScriptBlockText|re|i: 'function\s+Invoke-DCSync'
+  call:
+    ScriptBlockText|re|i: '(\n|[;}] *)Invoke-DCSync'
+  condition: selection and (call or not definition)
 falsepositives:
   - Authorized password audits
 level: high
@@ -400,7 +419,7 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Network troubleshooting
-level: medium
+level: low
 ---
 title: Certificate and private key exported with PowerShell
 id: 7ac739cb-4d8d-4cdb-9978-c439a318db02
@@ -551,6 +570,9 @@ detection:
       - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\ccmcache\'
       - 'Script Name = C:\Windows\IMECache\'
+  # Ansible compiles these libraries for every task that runs as another user.
+  filter_ansible:
+    ScriptBlockText|contains: ['namespace Ansible.Become', 'namespace Ansible.AccessToken']
   condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - Deployment scripts that show a window to the logged-on user

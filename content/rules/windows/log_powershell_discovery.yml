@@ -11,7 +11,7 @@ date: 2026-12-22
 tags:
   - attack.discovery
   - attack.t1087.002
-  - watchfire.dual-use
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -26,10 +26,36 @@ detection:
       - Find-DomainShare
       - Find-LocalAdminAccess
       - Invoke-EnumerateLocalAdmin
+      - Get-DomainObjectAcl
+      - Invoke-ACLScanner
+      - PowerView.ps1
+      - Invoke-ADEnum
+  condition: selection
+falsepositives:
+  - Authorized penetration tests
+level: high
+---
+title: PowerView-style domain query in PowerShell
+id: 19fcfca7-140a-4e83-ab3b-db249f6139c7
+status: test
+description: >
+  A script uses a function name of PowerView or ADRecon that administrators also choose for their
+  own functions, or run in audits.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.discovery
+  - attack.t1087.002
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
       - Get-DomainUser
       - Get-DomainComputer
       - Get-DomainGroupMember
-      - Get-DomainObjectAcl
       - Get-DomainTrust
       - Get-NetUser
       - Get-NetComputer
@@ -38,16 +64,17 @@ detection:
       - Get-NetLocalGroup
       - Get-NetSession
       - Get-NetLoggedon
-      - Invoke-ACLScanner
       - Get-ObjectAcl
-      - PowerView
-      - ADRecon
       - Get-ADIDNSZone
-      - Invoke-ADEnum
+      - ADRecon
+    ScriptBlockText|re|i: >-
+      (?x) \b(Get-Domain(User|Computer|GroupMember|Trust)(Event|Mapping)?|Get-ObjectAcl|ADRecon|
+      Get-Net(User|Computer|GroupMember|DomainController|LocalGroup(Member)?|Session|Loggedon)|
+      Get-ADIDNSZone)\b
   condition: selection
 falsepositives:
-  - Authorized penetration tests
-level: high
+  - Administrators' own functions
+level: medium
 ---
 title: Domain account enumeration with PowerShell
 id: a5798140-9eb2-458e-88d7-8a7ea06b1487
@@ -385,7 +412,7 @@ detection:
       - Test-Port
       - Portscan
     ScriptBlockText|re:
-      - '(?i)(\d\.\.\d{2}|foreach[^\n]*port)[\s\S]{0,200}(TcpClient|Test-NetConnection|Test-Port)'
+      - '(?i)(\d\.\.\d{2}|foreach[^\n]*\$ports?\b)[\s\S]{0,200}(TcpClient|Test-(NetConn|Port))'
       - '(?i)Invoke-Portscan'
   filter_managed:
     Path|startswith:

@@ -5,6 +5,8 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-MpComputerStatus}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-AuthenticodeSignature C:\Windows\System32\amsi.dll'}
 - rule: PowerShell logging or ETW disabled by a script
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -21,6 +23,8 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Set-MpPreference -DisableRealtimeMonitoring $false}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-MpPreference -DisableCatchupFullScan $true'}
 - rule: Broad or risky Defender exclusion added with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -136,13 +140,26 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-ChildItem Cert:\LocalMachine\Root'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-ChildItem Cert:\LocalMachine\Root'}
 - rule: Shadow copies or backups deleted with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-WmiObject Win32_Shadowcopy | % { $_.Delete() }'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'vssadmin resize shadowstorage /for=C: /on=C: /maxsize=401MB'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-WmiObject Win32_Shadowcopy}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Disable-ComputerRestore -Drive C:'}
+- rule: System Restore disabled or shadow storage resized with PowerShell
+  fires:
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Disable-ComputerRestore -Drive C:'}
+  quiet:
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'vssadmin resize shadowstorage /for=C: /on=C: /maxsize=401MB'}
 - rule: 'Possible ransomware: recursive file encryption in PowerShell'
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,

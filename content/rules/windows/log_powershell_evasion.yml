@@ -10,7 +10,7 @@ date: 2026-12-22
 tags:
   - attack.defense-evasion
   - attack.t1562.001
-  - watchfire.dual-use
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -19,12 +19,13 @@ detection:
     ScriptBlockText|contains:
       - amsiInitFailed
       - AmsiUtils
-      - AmsiScanBuffer
-      - AmsiOpenSession
-      - amsiContext
-      - amsiSession
-      - amsi.dll
-  condition: selection
+  # Programs that submit content for scanning use the same names, but patch nothing.
+  selection_patch:
+    ScriptBlockText|contains: [AmsiScanBuffer, AmsiOpenSession, amsiContext, amsiSession, amsi.dll]
+    ScriptBlockText|re|i: >-
+      (?x) GetProcAddress|LoadLibrary|VirtualProtect|WriteProcessMemory|GetField|NonPublic|
+      Marshal\]::(Copy|Write)
+  condition: 1 of selection*
 falsepositives:
   - Unlikely
 level: high
@@ -94,7 +95,14 @@ detection:
       - '(?i)(Uninstall-WindowsFeature|Disable-WindowsOptionalFeature)[^\n]*Defender'
       - '(?i)MpCmdRun(\.exe)?["'']?\s+-RemoveDefinitions'
       - '(?i)((Set|New)-ItemProperty|reg(\.exe)?\s+add)[^\n]*DisableAntiSpyware[^\n]*\s1\b'
-  condition: selection
+  # These switches only schedule scans or limit their load.
+  scheduling:
+    ScriptBlockText|re|i: '[-"]Disable(Catchup|CpuThrottle|RestorePoint|PrivacyMode)'
+  protection:
+    ScriptBlockText|re|i: >-
+      (?x) Disable(Realtime|Behavior|IOAV|Script|Block|Anti|Intrusion|Archive|Tamper)|DefaultAction|
+      MAPSReporting|SubmitSamples|RemoveDefinitions|Windows(Optional)?Feature
+  condition: selection and (protection or not scheduling)
 falsepositives:
   - Installation of another antivirus product
 level: high
@@ -566,7 +574,7 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Corporate certificates
-level: medium
+level: low
 ---
 title: Shadow copies or backups deleted with PowerShell
 id: 94011663-90cd-49c4-8be1-03f565f8a45f
@@ -597,10 +605,52 @@ detection:
       - '(?i)wbadmin(\.exe)?\s+delete\s+(catalog|systemstatebackup|backup)'
       - '(?i)bcdedit(\.exe)?[^\n]*(recoveryenabled\s+no|ignoreallfailures)'
       - '(?i)Disable-ComputerRestore'
-  condition: selection
+  destroys:
+    ScriptBlockText|re|i: >-
+      (?x) Win32_Shadowcopy|delete\s+(shadows|catalog|systemstatebackup|backup)|recoveryenabled|
+      ignoreallfailures|maxsize=\d{3}MB
+  condition: selection and destroys
 falsepositives:
   - Administrators freeing disk space
 level: high
+---
+title: System Restore disabled or shadow storage resized with PowerShell
+id: ff1fde09-bb73-4b0b-88cc-b157cc53af81
+status: test
+description: >
+  A script turned off System Restore or resized the storage for shadow copies. Image builds and
+  backup setups do this, and it can also remove restore points.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.impact
+  - attack.t1490
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - Win32_Shadowcopy
+      - vssadmin
+      - wbadmin
+      - bcdedit
+      - Disable-ComputerRestore
+    ScriptBlockText|re:
+      - '(?i)Win32_Shadowcopy[\s\S]*(\.Delete\(|Remove-WmiObject|Remove-CimInstance)'
+      - '(?i)vssadmin(\.exe)?\s+(delete\s+shadows|resize\s+shadowstorage)'
+      - '(?i)wbadmin(\.exe)?\s+delete\s+(catalog|systemstatebackup|backup)'
+      - '(?i)bcdedit(\.exe)?[^\n]*(recoveryenabled\s+no|ignoreallfailures)'
+      - '(?i)Disable-ComputerRestore'
+  destroys:
+    ScriptBlockText|re|i: >-
+      (?x) Win32_Shadowcopy|delete\s+(shadows|catalog|systemstatebackup|backup)|recoveryenabled|
+      ignoreallfailures|maxsize=\d{3}MB
+  condition: selection and not destroys
+falsepositives:
+  - Image builds and backup setup
+level: low
 ---
 title: 'Possible ransomware: recursive file encryption in PowerShell'
 id: 2c19bc83-e2d4-444b-888c-dd9f775b06f0

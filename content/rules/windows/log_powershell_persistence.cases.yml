@@ -3,22 +3,39 @@
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Set-ItemProperty HKLM:\System\CurrentControlSet\services\x -Name ImagePath -Value a.exe'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
-       Payload: 'ParameterBinding(New-Service): name="Name"; value="a"'}
-    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
        Payload: 'ParameterBinding(Set-ItemProperty): name="Name"; value="ImagePath"'}
-    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
-       ScriptBlockText: "$name = 'a'\nNew-Service $name a.exe"}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Set-Service a -SecurityDescriptorSddl $hidden'}
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Set-ItemProperty HKLM:\System\CurrentControlSet\services\x -Name ImagePath
          -Value a.exe',
        Path: 'C:\Program Files 2\a.ps1'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-Service -Name a -BinaryPathName C:\Users\Public\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-Service x}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
        Payload: 'ParameterBinding(Get-ItemProperty): name="Name"; value="ImagePath"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-Service -Name agent -BinaryPathName "C:\Program
+         Files\Agent\agent.exe"'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(New-Service): name="Name"; value="a"'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "$name = 'a'\nNew-Service $name a.exe"}
+- rule: Service installed with PowerShell
+  fires:
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-Service -Name agent -BinaryPathName "C:\Program
+         Files\Agent\agent.exe"'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(New-Service): name="Name"; value="a"'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "$name = 'a'\nNew-Service $name a.exe"}
+  quiet:
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-Service -Name a -BinaryPathName C:\Users\Public\a.exe'}
 - rule: Scheduled task created with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -40,20 +57,43 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-WmiObject Win32_Process}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-WmiObject -Namespace root\subscription -Class
+         __FilterToConsumerBinding'}
 - rule: Run key or Startup folder persistence with PowerShell
   fires:
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-ItemProperty HKCU:\Software\Microsoft\Windows\CurrentVersion\Run -Name
+         x -Value C:\Temp\a.exe',
+       Path: 'C:\Program Files 2\a.ps1'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty HKLM:\Software\Microsoft\Windows\CurrentVersion\Run
+         -Name a -Value C:\Users\Public\a.exe'}
+  quiet:
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-ItemProperty HKCU:\Software\Microsoft\Windows\CurrentVersion\Run'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty HKLM:\Software\Microsoft\Windows\CurrentVersion\Run
+         -Name a -Value "C:\Program Files\Agent\tray.exe"'}
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'New-ItemProperty HKCU:\Software\Microsoft\Windows\CurrentVersion\Run -Name x -Value a.exe'}
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
        Payload: 'ParameterBinding(Set-ItemProperty): name="Path";
          value="HKCU:\Software\Microsoft\Windows\CurrentVersion\Run"'}
+- rule: Program added to a Run key or the Startup folder with PowerShell
+  fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
-       ScriptBlockText: 'New-ItemProperty HKCU:\Software\Microsoft\Windows\CurrentVersion\Run -Name
-         x -Value a.exe',
-       Path: 'C:\Program Files 2\a.ps1'}
+       ScriptBlockText: 'Set-ItemProperty HKLM:\Software\Microsoft\Windows\CurrentVersion\Run
+         -Name a -Value "C:\Program Files\Agent\tray.exe"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'New-ItemProperty HKCU:\Software\Microsoft\Windows\CurrentVersion\Run -Name x -Value a.exe'}
+    - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4103, Computer: ws1.example,
+       Payload: 'ParameterBinding(Set-ItemProperty): name="Path";
+         value="HKCU:\Software\Microsoft\Windows\CurrentVersion\Run"'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
-       ScriptBlockText: 'Get-ItemProperty HKCU:\Software\Microsoft\Windows\CurrentVersion\Run'}
+       ScriptBlockText: 'Set-ItemProperty HKLM:\Software\Microsoft\Windows\CurrentVersion\Run
+         -Name a -Value C:\Users\Public\a.exe'}
 - rule: PowerShell profile modified by a script
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -70,6 +110,9 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-Item C:\Windows\System32\sethc.exe'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty "HKLM:\Software\Microsoft\Windows
+         NT\CurrentVersion\Image File Execution Options\a.exe" MitigationOptions 256'}
 - rule: COM hijack or DLL registration with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -86,6 +129,11 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Start-Process powershell -Verb RunAs}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-ItemProperty HKCU:\Software\Classes\ms-settings\shell\open\command'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty HKLM:\Software\Classes\Notes\shell\open\command
+         DelegateExecute $id'}
 - rule: Credential protection weakened with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -93,9 +141,20 @@
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Set-ItemProperty HKLM:\x\WDigest -Name UseLogonCredential -Value 1 #
          Get-ItemProperty a -eq 1'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty $lsa -Name RunAsPPL -Value 0'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-ItemProperty HKLM:\x\WDigest -Name UseLogonCredential'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty $policies -Name LocalAccountTokenFilterPolicy -Value 1'}
+- rule: Remote UAC disabled with PowerShell
+  fires:
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty $policies -Name LocalAccountTokenFilterPolicy -Value 1'}
+  quiet:
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty $lsa -Name RunAsPPL -Value 0'}
 - rule: Registry access through WMI in PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -113,6 +172,9 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-Acl HKLM:\SOFTWARE'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-ItemProperty
+         HKLM:\SYSTEM\CurrentControlSet\Control\SecurePipeServers\winreg\AllowedPaths'}
 - rule: Account created with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -191,17 +253,32 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Add-PrinterPort -Name IP_10.0.0.9 -PrinterHostAddress 10.0.0.9}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Add-PrinterPort -Name D:\Scans\output.pdf'}
 - rule: RDP or session shadowing enabled with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
-       ScriptBlockText: 'Set-ItemProperty ''HKLM:\System\CurrentControlSet\Control\Terminal Server'' -Name fDenyTSConnections -Value 0'}
-    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Set-ItemProperty ''HKLM:\System\CurrentControlSet\Control\Terminal
-         Server'' -Name fDenyTSConnections -Value 0',
+         Server'' -Name fDenyTSConnections -Value 0; mstsc /shadow:2',
        Path: 'C:\Program Files 2\a.ps1'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'mstsc /v:ws2 /shadow:2 /noconsentprompt'}
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'mstsc /v:fs1'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty $server -Name fDenyTSConnections -Value 0'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty ''HKLM:\System\CurrentControlSet\Control\Terminal Server'' -Name fDenyTSConnections -Value 0'}
+- rule: Remote Desktop enabled with PowerShell
+  fires:
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty $server -Name fDenyTSConnections -Value 0'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Set-ItemProperty ''HKLM:\System\CurrentControlSet\Control\Terminal Server'' -Name fDenyTSConnections -Value 0'}
+  quiet:
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'mstsc /v:ws2 /shadow:2 /noconsentprompt'}
 - rule: Port forwarding set up with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -220,6 +297,8 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-Content C:\Windows\System32\drivers\etc\hosts'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Get-Content C:\Windows\System32\drivers\etc\hosts | Select-String example'}
 - rule: File, registry or service permissions changed with PowerShell
   fires:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
@@ -238,6 +317,9 @@
   quiet:
     - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Invoke-Sqlcmd "SELECT 1"'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: 'Invoke-Sqlcmd "SELECT value FROM sys.configurations WHERE name =
+         ''xp_cmdshell''"'}
 - rule: Print monitor, time provider or LSA package registered with PowerShell
   fires:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,

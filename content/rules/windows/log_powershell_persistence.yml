@@ -3,8 +3,8 @@ title: Service created or modified with PowerShell
 id: 3fd883fc-1bd5-472b-bc58-cd4c528fdb95
 status: test
 description: >
-  A script created a service or changed the program that one runs. Services provide persistence with
-  SYSTEM rights.
+  A script created a service that runs a shell or a program in a user-writable directory, or changed
+  a service's program or permissions. Services provide persistence with SYSTEM rights.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -59,10 +59,87 @@ detection:
       - 'Script Name = C:\Windows\CCM\SystemTemp\'
       - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: 1 of selection* and not 1 of filter_*
+  suspicious_target:
+    ScriptBlockText|re|i: >-
+      (?x) \b(cmd|powershell|pwsh)(\.exe)?["']?\s+[-/]|%comspec%|\b(mshta|[wc]script|rundll32)\b|
+      \\(Temp|Users\\Public|PerfLogs|Downloads|Desktop)\\|\$env:(temp|tmp|public|appdata)\b|
+      ServiceDll|FailureCommand|\scommand=|sdset|SecurityDescriptorSddl|ImagePath|
+      \sconfig\s|Set-Service\b[^\n]*BinaryPath
+  condition: 1 of selection* and not 1 of filter_* and suspicious_target
 falsepositives:
   - Software setup by administrators
 level: medium
+---
+title: Service installed with PowerShell
+id: 72e606a5-0f84-4b38-98ef-a9639fcdcf66
+status: test
+description: >
+  A script created a service, and names no shell or user-writable directory. Installers and
+  administrators do this, and it also provides persistence.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1543.003
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection_key:
+    ScriptBlockText|contains:
+      - \services\
+      - 'binpath='
+      - 'command='
+    ScriptBlockText|re:
+      - '(?i)(Set|New)-ItemProperty\b[^\n]*\\services\\[^\n]*(ImagePath|ServiceDll|FailureCom)'
+      - '(?i)reg(\.exe)?\s+add\s[^\n]*\\services\\[^\n]*(ImagePath|ServiceDll|FailureCom)'
+      - '(?i)sc(\.exe)?\s+(\\\\\S+\s+)?(create|config|failure)\b[^\n]*(binpath|command)='
+  selection_new:
+    ScriptBlockText|contains: New-Service
+    ScriptBlockText|re: '(?i)(^|[;{|(=\n])\s*New-Service\s+[-$@"\w]'
+  selection_class:
+    ScriptBlockText|contains: Win32_Service
+    ScriptBlockText|re: '(?i)(Invoke-WmiMethod|Invoke-CimMethod)[^\n]*(Create|Change)\b'
+  selection_module:
+    ScriptBlockText|contains:
+      - '(New-Service)'
+      - '(Set-Service)'
+      - '-ItemProperty)'
+    ScriptBlockText|re|i: >-
+      (?x) \(New-Service\)|\(Set-Service\):[^\n]*"BinaryPathName"|
+      \((Set|New)-ItemProperty\)[\s\S]*"(ImagePath|ServiceDll|FailureCommand)"
+  selection_change:
+    ScriptBlockText|contains:
+      - Set-Service
+      - sdset
+    ScriptBlockText|re|i: >-
+      (?x) Set-Service\b[^\n]*[-"](BinaryPathName|SecurityDescriptorSddl)|\bsc(\.exe)?\s+sdset\b
+  filter_managed:
+    Path|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
+  filter_managed_module:
+    ContextInfo|contains:
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
+      - 'Script Name = C:\Windows\IMECache\'
+  suspicious_target:
+    ScriptBlockText|re|i: >-
+      (?x) \b(cmd|powershell|pwsh)(\.exe)?["']?\s+[-/]|%comspec%|\b(mshta|[wc]script|rundll32)\b|
+      \\(Temp|Users\\Public|PerfLogs|Downloads|Desktop)\\|\$env:(temp|tmp|public|appdata)\b|
+      ServiceDll|FailureCommand|\scommand=|sdset|SecurityDescriptorSddl|ImagePath|
+      \sconfig\s|Set-Service\b[^\n]*BinaryPath
+  condition: 1 of selection* and not 1 of filter_* and not suspicious_target
+falsepositives:
+  - Software installation
+level: low
 ---
 title: Scheduled task created with PowerShell
 id: 4b2f5aaa-8931-4a97-b184-b9ddc52bebd7
@@ -136,7 +213,11 @@ detection:
       - CommandLineEventConsumer
       - ActiveScriptEventConsumer
       - __FilterToConsumerBinding
-  condition: selection
+  creation:
+    ScriptBlockText|re|i: >-
+      (?x) Set-WmiInstance|New-CimInstance|\bswmi\b|\bncim\b|CreateInstance|SpawnInstance|\.Put\(|
+      mofcomp|\bwmic\b[^\n]*\screate\s
+  condition: selection and creation
 falsepositives:
   - Management software
 level: high
@@ -145,7 +226,8 @@ title: Run key or Startup folder persistence with PowerShell
 id: df837fc7-6c72-4a80-b491-f768ff1aa36d
 status: test
 description: >
-  A script wrote to a Run key or the Startup folder, so a program starts at each logon.
+  A script wrote to a Run key or the Startup folder, and names a shell, a script or a user-writable
+  directory. Malware starts at each logon in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -183,10 +265,68 @@ detection:
       - 'Script Name = C:\Windows\CCM\SystemTemp\'
       - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: 1 of selection* and not 1 of filter_*
+  suspicious_target:
+    ScriptBlockText|re|i: >-
+      (?x) \b(cmd|powershell|pwsh)(\.exe)?["']?\s+[-/]|%comspec%|\b(mshta|[wc]script|rundll32)\b|
+      \\(Temp|Users\\Public|PerfLogs|Downloads|Desktop)\\|\$env:(temp|tmp|public|appdata)\b|
+      \\AppData\\|\\ProgramData\\[^\\]+\.exe|\.(vbs|js|hta|bat|dll)\b
+  condition: 1 of selection* and not 1 of filter_* and suspicious_target
 falsepositives:
   - Software installation
 level: medium
+---
+title: Program added to a Run key or the Startup folder with PowerShell
+id: e9de7503-4c72-400e-a973-01ba4e91b893
+status: test
+description: >
+  A script made a program start at logon, and names no shell or user-writable directory. Installers
+  do this, and it also provides persistence.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1547.001
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - \CurrentVersion\
+      - \Start Menu\
+    ScriptBlockText|re:
+      - '(?i)(Set|New)-Item(Property)?\b[^\n]*\\CurrentVersion\\(Policies\\Explorer\\)?Run'
+      - '(?i)reg(\.exe)?\s+add\s[^\n]*\\CurrentVersion\\(Policies\\Explorer\\)?Run'
+      - '(?i)(Copy-Item|Move-Item|Set-Content|CreateShortcut)[^\n]*\\Start Menu\\Programs\\Startup'
+  selection_module:
+    ScriptBlockText|contains: '-ItemProperty)'
+    ScriptBlockText|re|i: >-
+      (?x) \((Set|New)-ItemProperty\)[\s\S]*\\CurrentVersion\\(Policies\\Explorer\\)?Run(Once)?\\?"
+  filter_managed:
+    Path|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
+  filter_managed_module:
+    ContextInfo|contains:
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
+      - 'Script Name = C:\Windows\IMECache\'
+  suspicious_target:
+    ScriptBlockText|re|i: >-
+      (?x) \b(cmd|powershell|pwsh)(\.exe)?["']?\s+[-/]|%comspec%|\b(mshta|[wc]script|rundll32)\b|
+      \\(Temp|Users\\Public|PerfLogs|Downloads|Desktop)\\|\$env:(temp|tmp|public|appdata)\b|
+      \\AppData\\|\\ProgramData\\[^\\]+\.exe|\.(vbs|js|hta|bat|dll)\b
+  condition: 1 of selection* and not 1 of filter_* and not suspicious_target
+falsepositives:
+  - Software installation
+level: low
 ---
 title: PowerShell profile modified by a script
 id: 3f4a706f-7471-4526-86f9-03a0b4e7f5e3
@@ -234,8 +374,8 @@ title: IFEO debugger or accessibility backdoor set with PowerShell
 id: 7de173ec-7b27-4f0a-9233-8590862f2761
 status: test
 description: >
-  A script set an Image File Execution Options value or replaced an accessibility program. This runs
-  the attacker's program instead of the original.
+  A script set a debugger in Image File Execution Options or replaced an accessibility program. This
+  runs the attacker's program instead of the original.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -257,7 +397,11 @@ detection:
     ScriptBlockText|re:
       - '(?i)((Set|New)-Item(Property)?|reg(\.exe)?\s+add)\b[^\n]*Image File Execution Options'
       - '(?i)(Copy-Item|Move-Item|\bcp|\bcopy)\b[^\n]*\\(sethc|utilman|osk|magnify|narrator)\.exe'
-  condition: selection
+  # The same key holds exploit mitigations and priorities, which start no program.
+  redirection:
+    ScriptBlockText|re|i: >-
+      (?x) Debugger|GlobalFlag|VerifierDlls|\b(sethc|utilman|osk|magnify|narrator)\.exe
+  condition: selection and redirection
 falsepositives:
   - Developers who debug programs
 level: high
@@ -315,26 +459,26 @@ title: UAC bypass with PowerShell
 id: aebf5d23-9593-464d-b19d-a336d311b4c3
 status: test
 description: >
-  A script wrote a registry handler that an auto-elevating Windows program executes. This gains
-  administrator rights without a prompt.
+  A script wrote a handler in the user's registry that an auto-elevating Windows program executes.
+  This gains administrator rights without a prompt.
 author: Watchfire
 date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1548.002
-  - watchfire.dual-use
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
 detection:
   selection:
-    ScriptBlockText|contains:
-      - \command
-      - DelegateExecute
-    ScriptBlockText|re:
-      - '(?i)(ms-settings|mscfile|exefile|Folder)\\shell\\(open|runas)\\command'
-      - DelegateExecute
-  condition: selection
+    ScriptBlockText|contains: \command
+    ScriptBlockText|re|i: >-
+      (?x) (HKCU|HKEY_CURRENT_USER|HKU|HKEY_USERS)[^\n]*
+      \\(ms-settings|mscfile|exefile|Folder|AppX82a6\w+)\\shell\\(open|runas)\\command
+  writing:
+    ScriptBlockText|re|i: '\b(New|Set)-Item|\breg(\.exe)?\s+add\b|\.SetValue\(|CreateSubKey'
+  condition: selection and writing
 falsepositives:
   - Unlikely
 level: high
@@ -343,7 +487,7 @@ title: Credential protection weakened with PowerShell
 id: 95a930b7-7511-44cf-b26a-91a76104ff86
 status: test
 description: >
-  A script enabled WDigest or Restricted Admin mode, or disabled LSA protection or remote UAC. This
+  A script enabled WDigest, Restricted Admin mode or DSRM logons, or disabled LSA protection. This
   prepares credential theft.
 author: Watchfire
 date: 2026-12-22
@@ -375,10 +519,63 @@ detection:
       - New-ItemProperty
       - Remove-ItemProperty
       - ' add '
-  condition: selection and selection_write and (writing or not benign_read)
+  exposes_secrets:
+    ScriptBlockText|contains:
+      - UseLogonCredential
+      - DisableRestrictedAdmin
+      - DsrmAdminLogonBehavior
+      - RunAsPPL
+  condition: selection and selection_write and (writing or not benign_read) and exposes_secrets
 falsepositives:
   - Very old applications
 level: high
+---
+title: Remote UAC disabled with PowerShell
+id: c035a892-40fe-467e-82d6-d1378d910d04
+status: test
+description: >
+  Remote UAC was turned off, so local administrators keep their full rights over the network.
+  Setting up WinRM does this, and it also allows pass-the-hash.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.defense-evasion
+  - attack.t1112
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - UseLogonCredential
+      - DisableRestrictedAdmin
+      - LocalAccountTokenFilterPolicy
+      - DsrmAdminLogonBehavior
+      - RunAsPPL
+  selection_write:
+    ScriptBlockText|re:
+      - '(?i)(-ItemProperty|reg(\.exe)?\s+add)\b[^\n]*(UseLogonCred|TokenFilterPol)[^\n]*\s1\b'
+      - '(?i)(-ItemProperty|reg(\.exe)?\s+add)\b[^\n]*(DisableRestrictedAd|RunAsPPL)[^\n]*\s0\b'
+      - '(?i)(-ItemProperty|reg(\.exe)?\s+add)\b[^\n]*DsrmAdminLogonB[^\n]*\s[12]\b'
+  benign_read:
+    ScriptBlockText|re: '(?i)Get-ItemProperty[^\n]*-(eq|ne)\s'
+  writing:
+    ScriptBlockText|contains:
+      - Set-ItemProperty
+      - New-ItemProperty
+      - Remove-ItemProperty
+      - ' add '
+  exposes_secrets:
+    ScriptBlockText|contains:
+      - UseLogonCredential
+      - DisableRestrictedAdmin
+      - DsrmAdminLogonBehavior
+      - RunAsPPL
+  condition: selection and selection_write and (writing or not benign_read) and not exposes_secrets
+falsepositives:
+  - WinRM setup
+level: low
 ---
 title: Registry access through WMI in PowerShell
 id: 5faab0a5-4eab-486d-ab24-8f011f51cdf9
@@ -441,8 +638,10 @@ detection:
       - Set-RemotePSRemoting
       - Get-RemoteMachineAccountHash
       - Get-RemoteLocalAccountHash
-      - 'Control\SecurePipeServers\winreg'
-  condition: selection
+  selection_key:
+    ScriptBlockText|contains: 'Control\SecurePipeServers\winreg'
+    ScriptBlockText|re|i: 'Set-Acl|SetAccessControl|SetSecurityDescriptor'
+  condition: 1 of selection*
 falsepositives:
   - Unlikely
 level: high
@@ -741,14 +940,14 @@ title: 'PrintDemon: printer port that points to a file (CVE-2020-1048)'
 id: bc27e424-68a3-49cf-b225-7d421a041aed
 status: test
 description: >
-  A script added a printer port that is a file path. The spooler writes to it as SYSTEM, which can
-  plant a DLL.
+  A script added a printer port that is a program or a file in System32. The spooler writes to it as
+  SYSTEM, which can plant a DLL.
 author: Watchfire
 date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1574.001
-  - watchfire.dual-use
+  - watchfire.hostile
 logsource:
   product: windows
   category: ps_text
@@ -757,19 +956,19 @@ detection:
     ScriptBlockText|contains:
       - Add-PrinterPort
     ScriptBlockText|re:
-      - '(?i)Add-PrinterPort\b[^\n]*(\.dll|\.exe|:\\|\.\\)'
-      - '(?i)Add-PrinterPort\)[\s\S]*name="Name"; value="[^"]*(\.dll|\.exe|:\\)'
+      - '(?i)Add-PrinterPort\b[^\n]*(\.(dll|exe)\b|:\\Windows\\System32\\)'
+      - '(?i)Add-PrinterPort\)[\s\S]*"Name"; value="[^"]*(\.(dll|exe)\b|:\\Windows\\System32\\)'
   condition: selection
 falsepositives:
-  - Printers that print to a file
+  - Unlikely
 level: high
 ---
 title: RDP or session shadowing enabled with PowerShell
 id: 4790c945-0407-408c-bbe6-92a17f095c9c
 status: test
 description: >
-  A script enabled Remote Desktop or session shadowing. Attackers do this to gain interactive
-  access.
+  A script configured or started the shadowing of Remote Desktop sessions, possibly after enabling
+  Remote Desktop. Attackers use it to spy on users.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -805,10 +1004,60 @@ detection:
       - 'Script Name = C:\Windows\CCM\SystemTemp\'
       - 'Script Name = C:\Windows\CCM\ScriptStore\'
       - 'Script Name = C:\Windows\IMECache\'
-  condition: selection and not 1 of filter_*
+  shadowing:
+    ScriptBlockText|re|i: '\bShadow\b'
+  condition: selection and not 1 of filter_* and shadowing
 falsepositives:
   - Administrators
 level: medium
+---
+title: Remote Desktop enabled with PowerShell
+id: 32f99864-ad53-4e84-a7ad-9aaab640b5f5
+status: test
+description: >
+  A script enabled Remote Desktop. Provisioning scripts do this, as do attackers who want
+  interactive access.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.lateral-movement
+  - attack.t1021.001
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: ps_text
+detection:
+  selection:
+    ScriptBlockText|contains:
+      - fDenyTSConnections
+      - Terminal Services
+      - mstsc
+    ScriptBlockText|re:
+      - '(?i)(Set|New)-ItemProperty[^\n]*fDenyTSConnections[^\n]*\s0\b'
+      - '(?i)reg(\.exe)?\s+add[^\n]*fDenyTSConnections[^\n]*\s0\b'
+      - '(?i)Terminal Services[^\n]*-Name\s+["'']?Shadow\b'
+      - '(?i)mstsc(\.exe)?\s[^\n]*/shadow'
+  filter_managed:
+    Path|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\SystemTemp\'
+      - 'C:\Windows\CCM\ScriptStore\'
+      - 'C:\Windows\IMECache\'
+      - 'C:\Windows\System32\WindowsPowerShell\'
+  filter_managed_module:
+    ContextInfo|contains:
+      - 'Script Name = C:\Program Files\'
+      - 'Script Name = C:\Program Files (x86)\'
+      - 'Script Name = C:\Windows\CCM\SystemTemp\'
+      - 'Script Name = C:\Windows\CCM\ScriptStore\'
+      - 'Script Name = C:\Windows\IMECache\'
+  shadowing:
+    ScriptBlockText|re|i: '\bShadow\b'
+  condition: selection and not 1 of filter_* and not shadowing
+falsepositives:
+  - Provisioning
+level: low
 ---
 title: Port forwarding set up with PowerShell
 id: e9f336d0-c670-413d-9eb0-db14866f8f76
@@ -875,7 +1124,7 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Developers
-level: medium
+level: low
 ---
 title: File, registry or service permissions changed with PowerShell
 id: 83f5a7c9-a774-4ba6-a063-b20721a4592f
@@ -948,9 +1197,13 @@ detection:
   selection:
     ScriptBlockText|contains:
       - Install-TransportAgent
-      - xp_cmdshell
-      - sp_OACreate
-  condition: selection
+  selection_sql:
+    ScriptBlockText|contains: [xp_cmdshell, sp_OACreate]
+    ScriptBlockText|re|i:
+      - '(exec(ute)?\s+(@\w+\s*=\s*)?[\w.]*|\.)(xp_cmdshell|sp_OACreate)'
+      - '(xp_cmdshell|sp_OACreate)\s+N?["''$@]'
+      - 'xp_cmdshell["'']+\s*,\s*["'']*1'
+  condition: 1 of selection*
 falsepositives:
   - Setup of software that needs these features
 level: high

@@ -23,9 +23,14 @@
   fires:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-LsaSecret}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "function Get-LsaSecret {\n  <#
+         .EXAMPLE\n    Get-LsaSecret\n  #>\n}\nGet-LsaSecret"}
   quiet:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-Secret -Name app'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "function Get-LsaSecret {\n  <# .EXAMPLE\n    Get-LsaSecret\n  #>\n}"}
 - rule: Golden ticket forged with PowerShell
   fires:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
@@ -58,9 +63,15 @@
   fires:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Install-ServiceBinary -Name a'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "function Invoke-ServiceAbuse {\n  <#
+         .EXAMPLE\n    Invoke-ServiceAbuse\n  #>\n}\nInvoke-ServiceAbuse"}
   quiet:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-Service a'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "function Invoke-ServiceAbuse {\n  <#
+         .EXAMPLE\n    Invoke-ServiceAbuse\n  #>\n}"}
 - rule: AD FS signing key exported with PowerShell
   fires:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
@@ -72,6 +83,12 @@
   fires:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: 'Get-RemoteCachedCredential -ComputerName ws2'}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "function Get-RemoteCachedCredential {\n  <#
+         .EXAMPLE\n    Get-RemoteCachedCredential\n  #>\n}\nGet-RemoteCachedCredential"}
   quiet:
     - {Channel: 'Microsoft-Windows-PowerShell/Operational', EventID: 4104, Computer: ws1.example,
        ScriptBlockText: Get-Credential}
+    - {Channel: Microsoft-Windows-PowerShell/Operational, EventID: 4104, Computer: ws1.example,
+       ScriptBlockText: "function Get-RemoteCachedCredential {\n  <#
+         .EXAMPLE\n    Get-RemoteCachedCredential\n  #>\n}"}

@@ -98,7 +98,12 @@ detection:
       - 'lsadump::secrets'
       - Get-LsaSecret
       - Get-RemoteLSAKey
-  condition: selection
+  # Loading a toolkit logs its functions without running them. The toolkit rule reports that.
+  definition:
+    ScriptBlockText|re|i: 'function\s+Get-(LsaSecret|RemoteLSAKey)'
+  call:
+    ScriptBlockText|re|i: '(\n|[;}] *)Get-(LsaSecret|RemoteLSAKey)'
+  condition: selection and (call or not definition)
 falsepositives:
   - Authorized penetration tests
 level: high
@@ -221,7 +226,12 @@ detection:
       - Write-ServiceBinary
       - Invoke-ServiceAbuse
       - Get-ModifiableServiceFile
-  condition: selection
+  # Loading a toolkit logs its functions without running them. The toolkit rule reports that.
+  definition:
+    ScriptBlockText|re|i: 'function\s+(\w+-Service(Binary|Abuse)|Get-ModifiableServiceFile)'
+  call:
+    ScriptBlockText|re|i: '(\n|[;}] *)(\w+-Service(Binary|Abuse)|Get-ModifiableServiceFile)'
+  condition: selection and (call or not definition)
 falsepositives:
   - Authorized penetration tests
 level: high
@@ -269,7 +279,12 @@ detection:
     ScriptBlockText|contains:
       - 'lsadump::cache'
       - Get-RemoteCachedCredential
-  condition: selection
+  # Loading a toolkit logs its functions without running them. The toolkit rule reports that.
+  definition:
+    ScriptBlockText|re|i: 'function\s+Get-RemoteCachedCredential'
+  call:
+    ScriptBlockText|re|i: '(\n|[;}] *)Get-RemoteCachedCredential'
+  condition: selection and (call or not definition)
 falsepositives:
   - Authorized penetration tests
 level: high

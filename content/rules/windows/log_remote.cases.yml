@@ -100,9 +100,20 @@
        ShareName: '\\*\IPC$', RelativeTargetName: lsarpc}
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserSid: S-1-5-21-1-2-3-1101,
        ShareName: '\\*\IPC$', RelativeTargetName: efsrpc}
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, ShareName: '\\*\IPC$',
+       SubjectUserSid: S-1-5-7, RelativeTargetName: efsrpc}
   quiet:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserSid: S-1-5-21-1-2-3-1101,
        ShareName: '\\*\IPC$', RelativeTargetName: lsarpc}
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, ShareName: '\\*\IPC$',
+       SubjectUserSid: S-1-5-7, RelativeTargetName: NETLOGON}
+- rule: Anonymous access to the Netlogon or SAMR pipe
+  fires:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, ShareName: '\\*\IPC$',
+       SubjectUserSid: S-1-5-7, RelativeTargetName: NETLOGON}
+  quiet:
+    - {Channel: Security, EventID: 5145, Computer: ws1.example, ShareName: '\\*\IPC$',
+       SubjectUserSid: S-1-5-7, RelativeTargetName: efsrpc}
 - rule: PsExec-style named pipe accessed
   fires:
     - {Channel: Security, EventID: 5145, Computer: fs1.example, SubjectUserName: lee,

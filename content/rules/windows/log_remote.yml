@@ -351,10 +351,50 @@ detection:
       - samr
       - spoolss
       - netdfs
-  condition: 1 of selection_*
+  domain_pipe:
+    RelativeTargetName: [netlogon, samr]
+  condition: 1 of selection_* and not domain_pipe
 falsepositives:
   - DFS administrators
 level: medium
+---
+title: Anonymous access to the Netlogon or SAMR pipe
+id: 8e915914-d972-4061-800c-f7936a969bf6
+status: test
+description: >
+  A client anonymously opened a pipe that domain members use for their secure channel and password
+  changes. Coercion tools can also use it.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.credential-access
+  - attack.t1187
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: security
+detection:
+  selection_encrypted:
+    EventID: 5145
+    ShareName|endswith: \IPC$
+    RelativeTargetName: efsrpc
+  selection_nobody:
+    EventID: 5145
+    ShareName|endswith: \IPC$
+    SubjectUserSid: S-1-5-7
+    RelativeTargetName:
+      - lsarpc
+      - lsass
+      - netlogon
+      - samr
+      - spoolss
+      - netdfs
+  domain_pipe:
+    RelativeTargetName: [netlogon, samr]
+  condition: 1 of selection_* and domain_pipe
+falsepositives:
+  - Domain members
+level: low
 ---
 title: PsExec-style named pipe accessed
 id: 1173950b-c03e-497e-b9b1-9bdef709b1e1

@@ -23,17 +23,47 @@
        ImagePath: '%COMSPEC% /Q /c echo dir ^> \\127.0.0.1\C$\out'}
     - {Channel: Security, EventID: 4697, Computer: fs1.example, ServiceName: ab,
        ServiceFileName: powershell -nop -w hidden}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'cmd.exe /c whoami & "C:\Program Files\App\start.bat"'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'cmd.exe /c "C:\Program Files\App\start.bat"'}
+- rule: Service installed that runs an installed script
+  fires:
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'cmd.exe /c "C:\Program Files\App\start.bat"'}
+  quiet:
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'cmd.exe /c whoami & "C:\Program Files\App\start.bat"'}
 - rule: Service installed with an encoded or download command
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: ab, ImagePath: powershell -enc SQBFAFgA}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'rundll32.exe C:\Windows\Temp\a.dll,a /p:abcdef'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent,
        ImagePath: 'C:\Program Files\Agent\a.exe --encrypt'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'rundll32.exe "C:\Program Files\Printer\monitor.dll",Start'}
+- rule: Service installed that runs rundll32
+  fires:
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'rundll32.exe C:\ProgramData\a.dll,Start'}
+  quiet:
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'rundll32.exe "C:\Program Files\Printer\monitor.dll",Start'}
 - rule: Service installed from a user-writable directory
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
@@ -41,6 +71,9 @@
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Users\kim\AppData\Local\Temp\sensors64.sys', ServiceType: kernel mode driver}
 - rule: Service installed from a non-standard directory
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
@@ -63,6 +96,9 @@
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: PSEXESVC, ImagePath: '%SystemRoot%\PSEXESVC.exe'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: '%SystemRoot%\PSSDNSVC.EXE'}
 - rule: PsExec service installed
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
@@ -92,6 +128,9 @@
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Program Files\App\EventsConsumer.exe'}
 - rule: Privilege escalation through named pipe impersonation (getsystem)
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
@@ -99,6 +138,9 @@
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: Agent, ImagePath: 'C:\Program Files\Agent\a.exe'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Program Files\containerd\containerd.exe --address \\.\pipe\containerd'}
 - rule: Known vulnerable driver installed (BYOVD)
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
@@ -107,15 +149,27 @@
     - {Channel: System, EventID: 7045, Computer: ws1.example,
        Provider_Name: Service Control Manager, ServiceType: pilote en mode noyau,
        ImagePath: 'C:\Users\Public\RTCore64.sys'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Users\Public\RTCore64.sys'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: npcap, ImagePath: \SystemRoot\system32\DRIVERS\npcap.sys,
        ServiceType: kernel mode driver}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Program Files (x86)\MSI Afterburner\RTCore64.sys'}
+- rule: Known vulnerable driver installed with its product
+  fires:
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Program Files (x86)\MSI Afterburner\RTCore64.sys'}
+  quiet:
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Users\Public\RTCore64.sys'}
 - rule: Kernel driver installed from an unusual directory
   fires:
-    - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
-       Computer: fs1.example, ServiceName: x, ImagePath: 'C:\x\x.sys',
-       ServiceType: kernel mode driver}
     - {Channel: System, EventID: 7045, Computer: ws1.example,
        Provider_Name: Service Control Manager, ServiceName: SysmonDrv,
        ImagePath: 'C:\Users\Public\SysmonDrv.sys', ServiceType: kernel mode driver}
@@ -128,6 +182,9 @@
     - {Channel: System, EventID: 7045, Computer: ws1.example,
        Provider_Name: 'Service Control Manager', ServiceName: x,
        ImagePath: 'C:\Windows\System32\..\Temp\x.sys', ServiceType: 'kernel mode driver'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Windows\Temp\k.sys', ServiceType: kernel mode driver}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: x, ImagePath: 'C:\Windows\System32\drivers\x.sys',
@@ -136,6 +193,24 @@
        Provider_Name: Service Control Manager, ServiceName: SysmonDrv,
        ImagePath: 'C:\Windows\SysmonDrv.sys', ServiceType: kernel mode driver,
        Security_UserID: S-1-5-21-1-2-3-1001}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Users\kim\AppData\Local\Temp\sensors64.sys', ServiceType: kernel mode driver}
+    - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
+       Computer: fs1.example, ServiceName: x, ImagePath: 'C:\x\x.sys',
+       ServiceType: kernel mode driver}
+- rule: Kernel driver installed from an application's directory
+  fires:
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Users\kim\AppData\Local\Temp\sensors64.sys', ServiceType: kernel mode driver}
+    - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
+       Computer: fs1.example, ServiceName: x, ImagePath: 'C:\x\x.sys',
+       ServiceType: kernel mode driver}
+  quiet:
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: Service Control Manager, ServiceName: Agent,
+       ImagePath: 'C:\Windows\Temp\k.sys', ServiceType: kernel mode driver}
 - rule: Packet capture driver installed
   fires:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,

@@ -47,8 +47,8 @@ title: Service installed that runs a shell command
 id: af4cf767-73b4-4d2f-93d5-7ad63ef9e625
 status: test
 description: >
-  A new service runs a shell or interpreter instead of its own executable. Remote execution tools
-  create such short-lived services.
+  A new service runs a shell or interpreter, other than for a script in Program Files. Remote
+  execution tools create such short-lived services.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -80,23 +80,74 @@ detection:
       - regsvr32
   selection_file:
     ServiceFileName|contains: *shells
-  condition: selection and 1 of selection_*
+  installed_script:
+    - ImagePath|re|i: &installed >-
+        (?x) ^[^&|<>^;($]*\s(/[ck]|-f(ile)?|//?[a-z]+|\S*script(\.exe)?"?)\s+
+        "*[a-z]:\\Program\ Files(\ \(x86\))?(\\[^\\&|<>^;:.][^\\&|<>^;:]*)+\.(bat|cmd|ps1|vbs|js)"*$
+    - ServiceFileName|re|i: *installed
+  condition: selection and 1 of selection_* and not installed_script
 falsepositives:
   - Services that wrap a script
 level: high
+---
+title: Service installed that runs an installed script
+id: d70d1f90-95cc-4fe1-9b9f-7335859915bd
+status: test
+description: >
+  A new service runs a script in Program Files. Some server software starts in this way.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1543.003
+  - watchfire.dual-use
+logsource:
+  product: windows
+detection:
+  selection:
+    EventID:
+      - 4697
+      - 7045
+  selection_path:
+    ImagePath|contains: &shells
+      - '%COMSPEC%'
+      - 'cmd.exe /c'
+      - 'cmd /c'
+      - 'cmd.exe /q'
+      - 'cmd /q'
+      - 'cmd.exe /k'
+      - powershell.exe
+      - 'powershell '
+      - pwsh.exe
+      - 'pwsh '
+      - mshta
+      - wscript
+      - cscript
+      - regsvr32
+  selection_file:
+    ServiceFileName|contains: *shells
+  installed_script:
+    - ImagePath|re|i: &installed >-
+        (?x) ^[^&|<>^;($]*\s(/[ck]|-f(ile)?|//?[a-z]+|\S*script(\.exe)?"?)\s+
+        "*[a-z]:\\Program\ Files(\ \(x86\))?(\\[^\\&|<>^;:.][^\\&|<>^;:]*)+\.(bat|cmd|ps1|vbs|js)"*$
+    - ServiceFileName|re|i: *installed
+  condition: selection and 1 of selection_* and installed_script
+falsepositives:
+  - Server software
+level: low
 ---
 title: Service installed with an encoded or download command
 id: 8b480af9-c3d0-49fe-ac51-ee71185b7a24
 status: test
 description: >
-  A new service decodes or downloads a payload, or runs one through rundll32. C2 frameworks move
-  laterally in this way.
+  A new service decodes or downloads a payload, or makes rundll32 run one from a share or a
+  user-writable directory. C2 frameworks move laterally in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
   - attack.persistence
   - attack.t1543.003
-  - watchfire.dual-use
+  - watchfire.hostile
 logsource:
   product: windows
 detection:
@@ -112,16 +163,50 @@ detection:
       - ' -e JAB'
       - DownloadString
       - DownloadFile
-      - rundll32
-      - certutil
-      - bitsadmin
       - \\127.0.0.1\
   selection_file:
     ServiceFileName|contains: *words
+  selection_program:
+    - ImagePath|re|i: &abuse >-
+        (?x) certutil(\.exe)?"?\s.*[-/](urlcache|decode|verifyctl)|bitsadmin(\.exe)?"?\s.*http|
+        rundll32(\.exe)?"?\s.*(script:|comsvcs|\s/p:|\s"?\\\\|\\(Temp|Users|PerfLogs)\\)
+    - ServiceFileName|re|i: *abuse
   condition: selection and 1 of selection_*
 falsepositives:
   - Unlikely
 level: high
+---
+title: Service installed that runs rundll32
+id: 47a7c348-6d83-453d-aab3-ad2aa85c6c54
+status: test
+description: >
+  A new service runs a DLL from outside Program Files through rundll32. Backdoors are installed in
+  this way, as are a few drivers and agents.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1543.003
+  - watchfire.dual-use
+logsource:
+  product: windows
+detection:
+  selection:
+    EventID: [4697, 7045]
+  selection_program:
+    - ImagePath|contains: rundll32
+    - ServiceFileName|contains: rundll32
+  filter_installed:
+    - ImagePath|re|i: &installed 'rundll32(\.exe)?"?\s+"?[a-z]:\\Program Files( \(x86\))?\\[^.]'
+    - ServiceFileName|re|i: *installed
+  # The previous rule reports these.
+  filter_payload:
+    - ImagePath|re|i: &payload 'script:|comsvcs|\s/p:|\s"?\\\\|\\(Temp|Users|PerfLogs)\\'
+    - ServiceFileName|re|i: *payload
+  condition: selection and selection_program and not 1 of filter_*
+falsepositives:
+  - Drivers and agents
+level: medium
 ---
 title: Service installed from a user-writable directory
 id: 3c9af314-77e0-4aae-b544-047c8c1b8e50
@@ -156,7 +241,14 @@ detection:
       - \ADMIN$\
   selection_file:
     ServiceFileName|contains: *places
-  condition: selection and 1 of selection_*
+  # Hardware tools unpack drivers into Temp. The rules for kernel drivers judge those.
+  filter_driver:
+    - ImagePath|endswith: '.sys'
+      ServiceType|contains: kernel
+    - ServiceFileName|endswith: '.sys'
+      ServiceFileName|contains: '\Temp\'
+      ServiceType: '0x1'
+  condition: selection and 1 of selection_* and not filter_driver
 falsepositives:
   - Software that users install themselves
   - Self-extracting tools
@@ -221,6 +313,9 @@ detection:
       - \explorer.exe
   filter_known_file:
     ServiceFileName|endswith: \PSEXESVC.exe
+  filter_word:
+    - ImagePath|re|i: &word '(svc|srv|serv|agent|service)\.exe"?$'
+    - ServiceFileName|re|i: *word
   condition: selection and 1 of selection_* and not 1 of filter_*
 falsepositives:
   - Unlikely
@@ -336,7 +431,7 @@ date: 2026-12-22
 tags:
   - attack.lateral-movement
   - attack.t1563.002
-  - watchfire.dual-use
+  - watchfire.hostile
 logsource:
   product: windows
 detection:
@@ -345,9 +440,9 @@ detection:
       - 4697
       - 7045
   selection_path:
-    ImagePath|contains: tscon
+    ImagePath|re|i: '\btscon\b'
   selection_file:
-    ServiceFileName|contains: tscon
+    ServiceFileName|re|i: '\btscon\b'
   condition: selection and 1 of selection_*
 falsepositives:
   - Unlikely
@@ -364,7 +459,7 @@ date: 2026-12-22
 tags:
   - attack.privilege-escalation
   - attack.t1134.001
-  - watchfire.dual-use
+  - watchfire.hostile
 logsource:
   product: windows
 detection:
@@ -378,7 +473,11 @@ detection:
       - \\127.0.0.1\pipe\
   selection_file:
     ServiceFileName|contains: *pipe
-  condition: selection and 1 of selection_*
+  # Container runtimes and databases name the pipe on which they listen.
+  writing:
+    - ImagePath|contains: '>'
+    - ServiceFileName|contains: '>'
+  condition: selection and 1 of selection_* and writing
 falsepositives:
   - Unlikely
 level: high
@@ -387,8 +486,8 @@ title: Known vulnerable driver installed (BYOVD)
 id: 0bce2f25-f139-4756-813c-78b066db2a32
 status: test
 description: >
-  A signed driver with known vulnerabilities was installed. Attackers use such drivers to disable
-  security products from the kernel.
+  A signed driver with known vulnerabilities was installed outside its product's directory.
+  Attackers use such drivers to disable security products from the kernel.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -418,17 +517,65 @@ detection:
     ServiceType|contains: kernel
   selection_file:
     ImagePath|endswith: '.sys'
-  condition: selection and 1 of selection_*
+  own_product:
+    ImagePath|re|i:
+      - '^(\\\?\?\\)?[a-z]:\\Program Files( \(x86\))?\\[^.]+\.sys$'
+      - '\\drivers\\aswArPot\.'
+  condition: selection and 1 of selection_* and not own_product
 falsepositives:
   - Overclocking and hardware tools that include these drivers
 level: high
+---
+title: Known vulnerable driver installed with its product
+id: 5f420edb-7d2b-4651-b8d3-645fcc2e9d07
+status: test
+description: >
+  Installed software registered a driver that has had vulnerable versions. Attackers can use such a
+  driver to reach the kernel.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.privilege-escalation
+  - attack.t1068
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: system
+detection:
+  selection:
+    EventID: 7045
+    ImagePath|contains:
+      - \gdrv
+      - \dbutil_2_3
+      - \capcom.sys
+      - \RTCore64
+      - \aswArPot
+      - \zamguard
+      - \zam64.sys
+      - \iqvw64e
+      - \mhyprot
+      - \truesight.sys
+      - \amsdk.sys
+      - \TfSysMon
+  selection_type:
+    ServiceType|contains: kernel
+  selection_file:
+    ImagePath|endswith: '.sys'
+  own_product:
+    ImagePath|re|i:
+      - '^(\\\?\?\\)?[a-z]:\\Program Files( \(x86\))?\\[^.]+\.sys$'
+      - '\\drivers\\aswArPot\.'
+  condition: selection and 1 of selection_* and own_product
+falsepositives:
+  - Hardware tools and antivirus products
+level: low
 ---
 title: Kernel driver installed from an unusual directory
 id: 796f1807-89a6-4360-bab9-9d6cdcaec0a8
 status: test
 description: >
-  A driver was installed from outside the system's driver directory. It may be a rootkit or a
-  vulnerable driver.
+  A driver was installed from a public, download or similar directory, or directly from a shared
+  temporary one. It may be a rootkit or a vulnerable driver.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -460,10 +607,62 @@ detection:
       - '\??\C:\Windows\SysmonDrv.sys'
   traversal:
     ImagePath|contains: '\..\'
-  condition: selection and 1 of selection_* and (traversal or not 1 of filter_*)
+  staging_directory:
+    ImagePath|re|i: >-
+      (?x) \\(Users\\Public|PerfLogs|Downloads|Desktop|Windows\\(Tasks|Debug)|\$Recycle\.Bin)\\|
+      :\\((Windows\\)?Temp\\|ProgramData\\)?[^\\]+$|\\\.\.\\
+  condition: >-
+    selection and 1 of selection_* and (traversal or not 1 of filter_*) and staging_directory
 falsepositives:
-  - Administration tools that unpack a temporary driver
+  - Administration tools that are started from Downloads
 level: medium
+---
+title: Kernel driver installed from an application's directory
+id: 72fcbbf3-be81-45d2-8302-1fec3c8c6436
+status: test
+description: >
+  A driver was installed from outside the system's directories and Program Files. Hardware tools,
+  games and installers do this, as do attackers.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.privilege-escalation
+  - attack.t1068
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: system
+detection:
+  selection:
+    EventID: 7045
+    ImagePath|contains: ':\'
+  selection_type:
+    ServiceType|contains: kernel
+  selection_file:
+    ImagePath|endswith: '.sys'
+  filter_usual:
+    ImagePath|contains:
+      - 'C:\Windows\System32\'
+      - 'C:\Windows\SysWOW64\'
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\ProgramData\Microsoft\Windows Defender\'
+  filter_sysmon:
+    ServiceName: SysmonDrv
+    ImagePath:
+      - 'C:\Windows\SysmonDrv.sys'
+      - '\??\C:\Windows\SysmonDrv.sys'
+  traversal:
+    ImagePath|contains: '\..\'
+  staging_directory:
+    ImagePath|re|i: >-
+      (?x) \\(Users\\Public|PerfLogs|Downloads|Desktop|Windows\\(Tasks|Debug)|\$Recycle\.Bin)\\|
+      :\\((Windows\\)?Temp\\|ProgramData\\)?[^\\]+$|\\\.\.\\
+  condition: >-
+    selection and 1 of selection_* and (traversal or not 1 of filter_*) and not staging_directory
+falsepositives:
+  - Hardware tools and installers
+level: low
 ---
 title: Packet capture driver installed
 id: b4336940-5617-4850-81a3-2add6c49f0f0

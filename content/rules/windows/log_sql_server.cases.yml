@@ -12,6 +12,9 @@
   quiet:
     - {Channel: Application, Provider_Name: MSSQLSERVER, EventID: 33205, Computer: sql1.example,
        Data: "action_id:SL  \nstatement:SELECT 1\n"}
+    - {Channel: Application, EventID: 33205, Computer: ws1.example, Provider_Name: MSSQLSERVER,
+       Data: ['statement:EXEC xp_regread ''HKEY_LOCAL_MACHINE'', ''SOFTWARE\Microsoft\Microsoft
+         SQL Server''']}
 - rule: SQL Server forced authentication (xp_dirtree)
   fires:
     - {Channel: Application, Provider_Name: MSSQLSERVER, EventID: 33205, Computer: sql1.example,
@@ -26,6 +29,8 @@
   quiet:
     - {Channel: Application, Provider_Name: MSSQLSERVER, EventID: 17115, Computer: sql1.example,
        Data: "\r\n\t -s \"X\""}
+    - {Channel: Application, EventID: 17115, Computer: ws1.example, Provider_Name: MSSQLSERVER,
+       Data: ['-s "MSSQLSERVER" -m "SqlSetup"']}
 - rule: SQL Server sa account enabled
   fires:
     - {Channel: Application, Provider_Name: MSSQLSERVER, EventID: 33205, Computer: sql1.example,

@@ -53,12 +53,18 @@ detection:
       - sp_OACreate
       - sp_OAMethod
       - xp_regwrite
-      - xp_regread
       - sp_execute_external_script
       - 'CREATE ASSEMBLY'
       - sp_addextendedproc
       - sp_procoption
-  condition: selection
+  # Management Studio reads the server's own settings whenever it connects.
+  selection_read:
+    Provider_Name|startswith: MSSQL
+    EventID: 33205
+    Data|contains: xp_regread
+  own_settings:
+    Data|contains: ['Microsoft SQL Server', 'MSSQLServer\', '\Services\MSSQL']
+  condition: selection or (selection_read and not own_settings)
 falsepositives:
   - Administrative jobs
 level: high
@@ -114,7 +120,10 @@ detection:
       - 17115
       - 17114
     Data|re: '\s-m'
-  condition: selection
+  # Setup and its updates reserve the only connection for themselves.
+  filter_setup:
+    Data|contains: SqlSetup
+  condition: selection and not filter_setup
 falsepositives:
   - Database repair
 level: high

@@ -40,6 +40,8 @@
   quiet:
     - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 59, Computer: fs1.example,
        name: x, url: 'https://download.windowsupdate.com/a.cab'}
+    - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 59, Computer: ws1.example,
+       url: 'http://10.0.0.20:8530/Content/4F/update.cab'}
 - rule: BITS job created by a script or bitsadmin
   fires:
     - {Channel: Microsoft-Windows-Bits-Client/Operational, EventID: 3, Computer: fs1.example,

@@ -137,9 +137,12 @@ detection:
     url|re: '^https?://(10|192\.168|172\.(1[6-9]|2[0-9]|3[01]))\.[0-9.:]+/[A-Z_]*SMS_DP'
   filter_delivery:
     url|contains: /filestreamingservice/
+  # Update services redirect to caches, which are often known only by their address.
+  filter_updates:
+    url|re|i: '^https?://[\d.]+(:853[01]/Content/|(:\d+)?/([^?]*/)?(msdownload|edgedl)/)'
   condition: selection and 1 of selection_* and not 1 of filter_*
 falsepositives:
-  - Updates from in-house servers without a DNS name
+  - Downloads from in-house servers without a DNS name
 level: medium
 ---
 title: BITS job created by a script or bitsadmin

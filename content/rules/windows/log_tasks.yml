@@ -82,12 +82,12 @@ detection:
       - Invoke-Expression
       - 'IEX('
       - 'IEX ('
-      - '&gt; %windir%\Temp\'
-      - '&gt; C:\Windows\Temp\'
       - \\127.0.0.1\
-      - '> %windir%\Temp\'
   selection_changed:
     TaskContentNew|contains: *words
+  selection_output:
+    - TaskContent|re|i: &output '(>|&gt;) (%windir%|C:\\Windows)\\Temp\\\w+(\.tmp)?[\s<]'
+    - TaskContentNew|re|i: *output
   condition: selection and 1 of selection_*
 falsepositives:
   - Unlikely
@@ -138,8 +138,8 @@ title: Scheduled task runs from a user-writable directory
 id: 00cdfaa9-9b61-4fb7-938f-9adf8d78ebf6
 status: test
 description: >
-  A new scheduled task runs a program from a temporary, download or public directory. Malware
-  commonly persists in this way.
+  A new scheduled task runs a script from a user-writable directory, or a program that has no
+  directory of its own there. Malware commonly persists in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -161,10 +161,46 @@ detection:
       - \AppData\Roaming\
   filter_machine:
     SubjectUserName|endswith: '$'
-  condition: selection and not filter_machine
+  application_directory:
+    TaskContent|re|i: '\\(AppData\\Roaming|Temp)\\[^\\<]+\\[^<&]*\.exe"?(<|&lt;)/Command'
+  condition: selection and not filter_machine and not application_directory
 falsepositives:
   - Software that users install themselves
 level: medium
+---
+title: Scheduled task runs a program from an application's user directory
+id: 0fe89b2a-5591-4d32-b53d-71dba7521429
+status: test
+description: >
+  A new scheduled task runs a program from a subdirectory of AppData\Roaming or Temp. Installers and
+  per-user updaters do this, as does malware.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1053.005
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4698
+    TaskContent|contains:
+      - \Temp\
+      - \Users\Public\
+      - \Downloads\
+      - \Desktop\
+      - \PerfLogs\
+      - \AppData\Roaming\
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  application_directory:
+    TaskContent|re|i: '\\(AppData\\Roaming|Temp)\\[^\\<]+\\[^<&]*\.exe"?(<|&lt;)/Command'
+  condition: selection and not filter_machine and application_directory
+falsepositives:
+  - Per-user updaters
+level: low
 ---
 title: Scheduled task created
 id: f3f6512b-cc2d-4c64-b259-7c99fd38a217
@@ -188,6 +224,38 @@ detection:
   filter_machine:
     SubjectUserName|endswith: '$'
   condition: selection and not filter_machine
+falsepositives:
+  - Every new task
+level: informational
+---
+title: Scheduled task created for a shell or a staged program
+id: f7fb9049-9c98-4fd6-a789-cb73950a0231
+name: windows_shell_task_created
+status: test
+description: >
+  A user created a task that runs a shell, a script host or a program in a shared writable
+  directory.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1053.005
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID: 4698
+  filter_machine:
+    SubjectUserName|endswith: '$'
+  command:
+    TaskContent|re|i: >-
+      (?x) \b(cmd|powershell|pwsh|mshta|[wc]script|rundll32|regsvr32|comspec|bat|ps1|vbs)\b|
+      \\(Users\\Public|PerfLogs)\\|\\(Windows|Temp|ProgramData)\\\w+\.exe
+  filter_explorer:
+    TaskName: '\CreateExplorerShellUnelevatedTask'
+  condition: selection and command and not 1 of filter_*
 falsepositives:
   - Every new task
 level: informational
@@ -220,10 +288,35 @@ title: Scheduled task created and deleted within a minute
 id: 8f3c607a-a6a7-4e47-b46b-f9c43d943deb
 status: test
 description: >
-  A scheduled task was created and deleted within a minute. Remote execution tools run one command
-  and clean up in this way.
+  A scheduled task for a shell or a staged program was created and deleted within a minute. Remote
+  execution tools run one command and clean up in this way.
 author: Watchfire
 date: 2026-12-22
+tags:
+  - attack.execution
+  - attack.t1053.005
+  - watchfire.dual-use
+correlation:
+  type: temporal_ordered
+  rules:
+    - windows_shell_task_created
+    - windows_task_deleted
+  group-by:
+    - Computer
+    - TaskName
+  timespan: 1m
+falsepositives:
+  - Installers that run a step as a task
+level: medium
+---
+title: Short-lived scheduled task
+id: d745c383-bc50-4b12-ab2a-a4cedcefd149
+status: test
+description: >
+  A scheduled task was created and deleted within a minute. Installers do this to start a program as
+  another user, as do remote execution tools.
+author: Watchfire
+date: 2027-01-04
 tags:
   - attack.execution
   - attack.t1053.005
@@ -238,8 +331,8 @@ correlation:
     - TaskName
   timespan: 1m
 falsepositives:
-  - Installers that run a step as a task
-level: medium
+  - Installers
+level: low
 ---
 title: Scheduled task modified by a non-system account
 id: f1a91dcf-3d56-4c32-bca2-8212d58f74fe
@@ -426,8 +519,8 @@ title: Task registered and deleted within a minute (Task Scheduler log)
 id: 5e34cbdf-3d54-47d7-a8d7-6b33042c751d
 status: test
 description: >
-  A task was registered and deleted within a minute. Remote execution tools run one command and
-  clean up in this way.
+  A task was registered and deleted within a minute. Installers and remote execution tools both do
+  this, and this log does not record the command.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -445,14 +538,14 @@ correlation:
   timespan: 1m
 falsepositives:
   - Installers that run a step as a task
-level: medium
+level: low
 ---
 title: Task ran a program from a user-writable directory
 id: 2d8be9ce-6c3c-4098-ba83-014d4e4407e3
 status: test
 description: >
-  Task Scheduler started a program from a temporary, download or public directory. Malware commonly
-  persists in this way.
+  Task Scheduler started a program from a download or public directory, or directly from a temporary
+  one. Malware commonly persists in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -475,7 +568,46 @@ detection:
       - \PerfLogs\
   selection_path:
     Path|contains: *places
-  condition: selection and 1 of selection_*
+  unpacked:
+    - ActionName|re|i: &unpacked '\\Temp\\[^\\]+\\.*\.exe"?$'
+    - Path|re|i: *unpacked
+  condition: selection and 1 of selection_* and not unpacked
 falsepositives:
   - Software that users install themselves
 level: medium
+---
+title: Task ran an unpacked program
+id: 8306e98d-867e-42f0-b01c-c781d7a6f0a1
+status: test
+description: >
+  Task Scheduler started a program from a subdirectory of Temp. Installers and updaters do this to
+  change their privileges or to resume after a restart.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.execution
+  - attack.t1053.005
+  - watchfire.dual-use
+logsource:
+  product: windows
+  service: taskscheduler
+detection:
+  selection:
+    EventID:
+      - 129
+      - 200
+  selection_action:
+    ActionName|contains: &places
+      - \Temp\
+      - \Users\Public\
+      - \Downloads\
+      - \PerfLogs\
+  selection_path:
+    Path|contains: *places
+  unpacked:
+    - ActionName|re|i: &unpacked '\\Temp\\[^\\]+\\.*\.exe"?$'
+    - Path|re|i: *unpacked
+  condition: selection and 1 of selection_* and unpacked
+falsepositives:
+  - Installers and updaters
+level: low
