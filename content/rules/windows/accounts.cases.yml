@@ -28,6 +28,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: net user bob secret /add}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'net localgroup Administrators EXAMPLE\sccm1$ /add'}
 - rule: Hidden Windows account added to the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
@@ -55,6 +58,10 @@
        Image: 'C:\Windows\system32\lsass.exe',
        TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\Names\bob\(Default)',
        Details: Binary Data}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       EventType: SetValue, Image: 'C:\Windows\System32\lsass.exe',
+       TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\Names\HomeGroupUser$\(Default)',
+       Details: 'Binary Data'}
 - rule: Account added to a privileged group from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -97,6 +104,9 @@
        CommandLine: net user administrator}
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe', CommandLine: 'net user Администратор /domain'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'net user administrator /domain'}
 - rule: Account deletion, disabling or password reset from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -134,3 +144,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\dnscmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: dnscmd dc1 /info}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\dnscmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'dnscmd dc1 /info /serverlevelplugindll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\dnscmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'dnscmd dc1 /config /serverlevelplugindll'}

@@ -53,7 +53,7 @@ logsource:
 detection:
   option_name:
     CommandLine|contains: '/add'
-    CommandLine|re|i: '\bnet1?(\.exe)?"?\s+(user|localgroup\s.*)\s+["'']?[^\s"'']+\$["'']?\s.*/add'
+    CommandLine|re|i: '\bnet1?(\.exe)?"?\s+(user|localgroup\s.*)\s+["'']?[^\s"''\\]+\$["'']?\s.*/add'
   option_list:
     CommandLine|contains: 'winlogon\specialaccounts'
     CommandLine|re|i: '\b(add|set-itemproperty|new-itemproperty|sp)\b.*winlogon\\specialaccounts'
@@ -98,7 +98,12 @@ detection:
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
   script_host:
     Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
-  condition: 1 of option_* and (remote_registry or script_host or not 1 of trusted_*)
+  filter_homegroup:
+    Image: 'C:\Windows\System32\lsass.exe'
+    TargetObject|contains: '\Names\HomeGroupUser$'
+  condition: >-
+    1 of option_* and not filter_homegroup and (remote_registry or script_host or not 1 of
+    trusted_*)
 falsepositives:
   - Backup and virtualization software that creates its own accounts
 level: high
@@ -180,7 +185,7 @@ detection:
     CommandLine|re|i: >-
       (?x)
       \bnet1?(\.exe)?"?\s+user\s+["']?(administrator|guest|gast|invité|defaultaccount|
-      administrateur|support)["']?\s+\S+
+      administrateur|support)["']?\s+([^\s/|>&]|/[^d]|/del|/do\S*\s+[^\s|>&])
   option_never:
     CommandLine|contains:
       - '/active:yes'
@@ -322,6 +327,8 @@ detection:
   selection:
     CommandLine|contains|all:
       - dnscmd
+      - config
+      - .dll
       - serverlevelplugindll
   condition: selection
 falsepositives:

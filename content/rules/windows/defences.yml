@@ -26,18 +26,21 @@ detection:
       attacksurfacereduction[a-z0-9_]+\s+\S*(0|disabled)|threatid[a-z0-9_]+)
   option_cmdlet:
     CommandLine|contains:
-      - DisableRealtimeMonitoring
-      - DisableBehaviorMonitoring
-      - DisableIOAVProtection
-      - DisableScriptScanning
-      - DisableBlockAtFirstSeen
       - Uninstall-WindowsFeature Windows-Defender
       - Uninstall-WindowsFeature -Name Windows-Defender
       - Remove-WindowsFeature Windows-Defender
       - MpPreference class
       - RemoveDefinitions
-      - WinDefend -ErrorAction
       - Get-MpPreference | Remove
+  option_setting:
+    CommandLine|contains:
+      - DisableRealtimeMonitoring
+      - DisableBehaviorMonitoring
+      - DisableIOAVProtection
+      - DisableScriptScanning
+      - DisableBlockAtFirstSeen
+    CommandLine|re|i: >-
+      disable[a-z]+["']?(\s*[:=]\s*|\s+(/t\s+\S+\s+)?(/d\s+|-value\s+)?)\W?(1|true)
   option_feature:
     CommandLine|contains:
       - able-windowsoptionalfeature
@@ -139,6 +142,7 @@ detection:
       Image|endswith:
         - '\MsMpEng.exe'
         - '\MpCmdRun.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image|startswith:
@@ -151,6 +155,7 @@ detection:
     Image|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
+      - 'C:\ProgramData\Microsoft\Windows Defender\Platform\'
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
@@ -216,6 +221,7 @@ detection:
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image|startswith:
@@ -229,6 +235,8 @@ detection:
       - '\wersvc\Start'
       - '\sense\Start'
       - '\webthreatdefsvc\Start'
+      - '\SecurityHealthService\Start'
+      - '\mpsdrv\Start'
     Details: 'DWORD (0x00000003)'
   remote_registry:
     Image|endswith: '\svchost.exe'
@@ -274,12 +282,13 @@ detection:
       - unload
     CommandLine|re|i: >-
       (?x)
-      \b(sc(\.exe)?"?\s+(\\\\\S+\s+)?(stop|delete|config|pause)|net1?(\.exe)?"?\s+(stop|
-      pause)|taskkill|stop-service|set-service|remove-service|stop-process|kill\b|
-      fltmc(\.exe)?"?\s+unload|wmic.*(call\s+(stopservice|uninstall|terminate|
-      changestartmode)|\bdelete\b)|msiexec.*/(x|uninstall)|uninstall|
-      sysmon(64a?)?(\.exe)?"?\s+-u|pssuspend|reg(\.exe)?"?\s+delete|remove-item|
-      \badd\b.*\\services\\.*start\b|/uninstall)
+      \b(sc(\.exe)?"?\s+(\\\\\S+\s+)?(stop|delete|config|pause)|net1?(\.exe)?"?\s+(stop|pause)|
+      taskkill|stop-service|set-service[^;|]*(disabled|manual|stopped|paused|\s[34]\b)|
+      remove-service|stop-process|kill\b|fltmc(\.exe)?"?\s+unload|
+      wmic.*(call\s+(stopservice|uninstall|terminate|changestartmode)|\bdelete\b)|
+      msiexec.*/(x|uninstall)|sysmon(64a?)?(\.exe)?"?\s+-u|pssuspend|reg(\.exe)?"?\s+delete|
+      remove-item|\badd\b.*\\services\\.*start\b)|[^\\\w]uninstall([^s]|$)|
+      \\uninstall\w*\.(exe|bat|cmd|ps1)
   selection_what:
     CommandLine|re|i: >-
       (?x)
@@ -414,6 +423,7 @@ detection:
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image|startswith:
@@ -484,13 +494,15 @@ detection:
   selection_write:
     CommandLine|re|i: >-
       (?x)
-      \b(add|delete|set-itemproperty|new-itemproperty|remove-itemproperty|remove-item|sp|
+      \b(add\s.*hk\w+|delete|set-itemproperty|new-itemproperty|remove-itemproperty|remove-item|sp|
       regwrite)\b
   benign_on:
     CommandLine|re|i: >-
-      (?x) (runasppl|lsacfgflags|enablevirtualizationbasedsecurity|
-      vulnerabledriverblocklist[a-z0-9_]*|smartscreenenabled)["']?.*(/d|
-      -value)\s+["']?[12]\b
+      (?x)
+      (runasppl|lsacfgflags|enablevirtualizationbasedsecurity|vulnerabledriverblocklist|
+      smartscreenenabled|enablesmartscreen|nolmhash|deviceguard|disablerestrictedadmin|
+      amsienable).*(/d|-value)\s+["']?[12]\b|lmcompatibilitylevel.*(/d|-value)\s+["']?[345]\b|
+      (uselogoncredential|disablecmd|disabletaskmgr).*(/d|-value)\s+["']?0+\b
   chained:
     CommandLine|contains:
       - '&'
@@ -522,11 +534,10 @@ detection:
     TargetObject|re|i: >-
       (?x)
       \\(deviceguard\\(.*\\)?(enablevirtualizationbasedsecurity|lsacfgflags|
-      requireplatformsecurityfeatures|hypervisorenforcedcodeintegrity|enabled|locked|
-      hvcimattrequired)|ci\\config\\vulnerabledriverblocklistenable|lsa\\(runasppl|
-      runaspplboot|lsacfgflags|disablerestrictedadmin|nolmhash|lmcompatibilitylevel|
-      restrictanonymous(sam)?)|explorer\\smartscreenenabled|
-      windows\\system\\enablesmartscreen)$
+      requireplatformsecurityfeatures|hypervisorenforcedcodeintegrity|enabled)|
+      ci\\config\\vulnerabledriverblocklistenable|lsa\\(runasppl|lsacfgflags|
+      disablerestrictedadmin|nolmhash|lmcompatibilitylevel|restrictanonymoussam)|
+      explorer\\smartscreenenabled|windows\\system\\enablesmartscreen)$
     Details: 'DWORD (0x00000000)'
   option_one:
     TargetObject|re|i: >-
@@ -543,6 +554,7 @@ detection:
         - 'C:\Windows\SysWOW64\poqexec.exe'
         - 'C:\Windows\System32\services.exe'
         - 'C:\Windows\System32\lsass.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -596,6 +608,7 @@ detection:
         - 'C:\Windows\SysWOW64\msiexec.exe'
         - 'C:\Windows\System32\wevtutil.exe'
         - 'C:\Windows\SysWOW64\wevtutil.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -647,8 +660,8 @@ title: Event log or ETW disabled in the registry
 id: 94bbe5ce-1241-4d71-989f-f76784a016fc
 status: test
 description: >
-  A registry change disabled an event log channel, an ETW trace or the event log service. This hides
-  later activity.
+  A registry change disabled an event log channel, an ETW trace that security tools read, or the
+  event log service. This hides later activity.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -662,7 +675,9 @@ detection:
   option_channel:
     TargetObject|contains:
       - '\WINEVT\Channels\'
-      - '\Control\WMI\Autologger\'
+      - '\Control\WMI\Autologger\EventLog-'
+      - '\Control\WMI\Autologger\Defender'
+      - '\Control\WMI\Autologger\Sense'
     TargetObject|endswith:
       - '\Enabled'
       - '\Start'
@@ -672,14 +687,13 @@ detection:
   option_mini:
     TargetObject|contains: '\Control\MiniNt'
   option_trace:
-    TargetObject|endswith:
-      - '\COMPlus_ETWEnabled'
-      - '\COMPlus_ETWFlags'
-      - '\ETWEnabled'
-      - '\TracingDisabled'
-    Details|contains:
-      - '0'
-      - 'DWORD (0x00000000)'
+    - TargetObject|endswith:
+        - '\COMPlus_ETWEnabled'
+        - '\COMPlus_ETWFlags'
+        - '\ETWEnabled'
+      Details: ['0', 'DWORD (0x00000000)']
+    - TargetObject|endswith: '\TracingDisabled'
+      Details: 'DWORD (0x00000001)'
   option_file:
     TargetObject|re|i: >-
       (?x)
@@ -720,6 +734,7 @@ detection:
         - 'C:\Windows\SysWOW64\wbem\WmiPrvSE.exe'
         - 'C:\Windows\System32\dism.exe'
         - 'C:\Windows\SysWOW64\dism.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image|startswith:
@@ -732,7 +747,12 @@ detection:
       Image|endswith: '\MsSense.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
       User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
-  condition: 1 of option_* and not filter_system
+  filter_capacity:
+    - TargetObject|endswith: '\MaxSize'
+      Details|re|i: '^DWORD \(0x([1-9a-f].|0[1-9a-f])'
+    - TargetObject|endswith: '\Retention'
+      Details: 'DWORD (0x00000000)'
+  condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Slimmed-down system images
 level: medium
@@ -821,24 +841,15 @@ detection:
     CommandLine|re|i: >-
       (?x)
       \b(add|set-itemproperty|new-itemproperty|sp|delete)\b.*(scriptblocklogging|
-      modulelogging|\\transcription|control\\minint|autologger|winevt\\channels|
-      processcreationincludecmdline|services\\eventlog)
+      modulelogging|\\transcription|control\\minint|autologger\\(eventlog-|defender|sense)|
+      winevt\\channels|
+      processcreationincludecmdline|
+      services\\eventlog(\\(security|system|application))?["']?\s)
   option_variable:
     CommandLine|contains:
       - COMPlus_ETWEnabled
       - COMPlus_ETWFlags
       - 'DOTNET_EnableEventPipe=0'
-  option_tool:
-    CommandLine|contains:
-      - SharpEvtMute
-      - Invoke-Phant0m
-      - phant0m
-      - EvtMuteHook
-      - EDRSilencer
-      - EDRFreeze
-      - edr-freeze
-      - backstab
-      - killAV
   benign_on:
     CommandLine|re|i: '(/d|-value)\s+["'']?1\b'
   chained:
@@ -850,6 +861,42 @@ detection:
   condition: 1 of option_* and (chained or not benign_on)
 falsepositives:
   - Audit policy changes
+level: high
+---
+title: Attack tool that disables event logging or EDR
+id: 944df756-5132-4af0-8a05-afde75dcb888
+status: test
+description: >
+  A tool such as Phant0m, EDRSilencer or Backstab was started. These tools suspend, mute or kill the
+  event log service or a security agent.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.defense-evasion
+  - attack.t1562.002
+  - watchfire.hostile
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  option_name:
+    CommandLine|contains:
+      - SharpEvtMute
+      - EvtMuteHook
+      - phant0m
+      - EDRSilencer
+      - EDRFreeze
+      - edr-freeze
+  option_word:
+    CommandLine|contains: [backstab, killav]
+    CommandLine|re|i: '\b(backstab(64)?|killav)(\.(exe|bat|ps1)\b|\s+-)'
+  filter_search:
+    Image|startswith: ['C:\Windows\System32\', 'C:\Program Files\', 'C:\Program Files (x86)\']
+    Image|endswith: ['\findstr.exe', '\find.exe', '\rg.exe', '\git.exe', '\notepad.exe',
+      '\chrome.exe', '\msedge.exe', '\firefox.exe']
+  condition: 1 of option_* and not filter_search
+falsepositives:
+  - Security tests
 level: high
 ---
 title: Windows Firewall disabled from the command line
@@ -873,14 +920,14 @@ detection:
     CommandLine|re|i: >-
       (?x)
       netsh.*(advfirewall.*state\s+off|firewall\s+set\s+opmode.*disable)|
-      set-netfirewallprofile.*(-enabled\s+(false|\$false|0)|defaultinboundaction\s+allow)|
-      disable-netfirewallrule|set-netfirewallsetting
+      set-netfirewallprofile.*(-enabled\s+(false|\$false|0)|defaultinboundaction\s+allow)
   option_registry:
     CommandLine|contains: firewallpolicy
     CommandLine|re|i: >-
       (?x)
-      \b(add|set-itemproperty|sp)\b.*firewallpolicy.*(enablefirewall|disablenotifications|
-      donotallowexceptions)
+      \b(add|set-itemproperty|sp)\b.*firewallpolicy.*
+      (enablefirewall[^;&|]*\s["']?(0x)?0+\b|/d\s+"?0+\b[^;&|]*enablefirewall|
+      disablenotifications[^;&|]*\s["']?1\b|donotallowexceptions[^;&|]*\s["']?0\b)
   condition: 1 of option_*
 falsepositives:
   - Connectivity troubleshooting
@@ -906,7 +953,8 @@ detection:
     CommandLine|re|i: >-
       (?x)
       netsh.*(advfirewall\s+firewall\s+(add|delete|set)|firewall\s+(add|delete|set))|
-      new-netfirewallrule|remove-netfirewallrule|set-netfirewallrule
+      new-netfirewallrule|remove-netfirewallrule|set-netfirewall(rule|setting)|
+      disable-netfirewallrule
   filter_setup:
     - ParentImage:
         - 'C:\Windows\System32\msiexec.exe'
@@ -1084,6 +1132,7 @@ detection:
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
         - 'C:\Windows\System32\drvinst.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image|startswith:
@@ -1400,7 +1449,6 @@ detection:
       - consentpromptbehavior
       - depoff
       - disableexploreruntil
-      - disablefirstruncustomize
       - disableregistrytools
       - disablesr
       - disablewindowsupdate
@@ -1409,9 +1457,6 @@ detection:
       - enableundockableprinters
       - executionpolicy
       - grouppolicyrefreshtime
-      - hidefileext
-      - ieharden
-      - legalnotice
       - localaccounttokenfilterpolicy
       - lowriskfiletypes
       - noautoupdate
@@ -1422,25 +1467,18 @@ detection:
       - pythonfunctionwarnings
       - restrictanonymous
       - savezoneinformation
-      - showsuperhidden
       - symlinkevaluation
       - vbawarnings
-      - wallpaper
-      - write protection
-      - writeprotect
       - 'zonemap\'
     CommandLine|re|i: >-
       (?x)
-      symlinkevaluation|grouppolicyrefreshtime|write\ protection|pythonfunctionwarnings|
-      ieharden|depoff|disablefirstruncustomize|
-      [^-]executionpolicy["']?\s.*(bypass|unrestricted)|
-      enablescripts|hidefileext|showsuperhidden|nocontrolpanel|zonemap\\(domains|
-      protocoldefaults)|savezoneinformation|lowriskfiletypes|vbawarnings|accessvbom|
-      protectedview\\disable|\\security\\trusted\ locations|disableregistrytools|
-      nowindowsupdate|noautoupdate|disablewindowsupdate|localaccounttokenfilterpolicy|
-      enablelua|consentpromptbehavior|promptonsecuredesktop|restrictanonymous|
-      alwaysinstallelevated|disableexploreruntil|enableundockableprinters|writeprotect|
-      disablesr|legalnotice|wallpaper
+      symlinkevaluation|grouppolicyrefreshtime|pythonfunctionwarnings|depoff|
+      [^-]executionpolicy["']?\s.*(bypass|unrestricted)|enablescripts|nocontrolpanel|
+      zonemap\\(domains|protocoldefaults)|savezoneinformation|lowriskfiletypes|vbawarnings|
+      accessvbom|protectedview\\disable|\\security\\trusted\ locations|disableregistrytools|
+      nowindowsupdate|noautoupdate|disablewindowsupdate|localaccounttokenfilterpolicy|enablelua|
+      consentpromptbehavior|promptonsecuredesktop|restrictanonymous|alwaysinstallelevated|
+      disableexploreruntil|enableundockableprinters|disablesr
   option_authentication:
     CommandLine|contains:
       - uselogoncredential
@@ -1458,20 +1496,63 @@ detection:
       - 'C:\Windows\System32\msiexec.exe'
       - 'C:\Windows\SysWOW64\msiexec.exe'
       - 'C:\Windows\CCM\CcmExec.exe'
+  # Install scripts relax the policy for their own process, which changes no setting.
+  condition: selection_write and not filter_gpo and (selection_key or option_authentication)
+falsepositives:
+  - Computer setup scripts
+level: medium
+---
+title: Execution policy or desktop setting changed from the command line
+id: 04c69ef4-6eeb-4826-9f85-68db86c07bcb
+status: test
+description: >
+  A command relaxed the PowerShell execution policy, or changed a setting such as the wallpaper, the
+  screen lock or the display of hidden files. Setup scripts do this routinely, and so does malware.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.defense-evasion
+  - attack.t1112
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection_write:
+    CommandLine|re|i: '\b(add|set|set-itemproperty|new-itemproperty|sp)\b'
+  option_desktop:
+    CommandLine|contains:
+      - disablefirstruncustomize
+      - dontdisplaynetworkselectionui
+      - hidefileext
+      - ieharden
+      - legalnotice
+      - screensaveactive
+      - screensaverissecure
+      - screensavetimeout
+      - showsuperhidden
+      - wallpaper
+      - write protection
+      - writeprotect
   option_policy:
     CommandLine|contains: Set-ExecutionPolicy
     CommandLine|re|i: 'set-executionpolicy\s[^;]*(bypass|unrestricted)'
-  # Install scripts relax the policy for their own process, which changes no setting.
   process_scope:
     CommandLine|re|i: 'set-executionpolicy(\s+-?[a-z]+)*\s+-scope\s+process'
   second_policy:
     CommandLine|re|i: '(?s)set-executionpolicy.*set-executionpolicy'
+  filter_gpo:
+    ParentImage:
+      - 'C:\Windows\System32\gpscript.exe'
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
+      - 'C:\Windows\CCM\CcmExec.exe'
   condition: >-
-    selection_write and not filter_gpo and (selection_key or option_authentication or (option_policy
-    and (second_policy or not process_scope)))
+    selection_write and not filter_gpo and
+    (option_desktop or (option_policy and (second_policy or not process_scope)))
 falsepositives:
-  - Computer setup scripts
-level: medium
+  - Computer provisioning and logon scripts
+level: low
 ---
 title: Registry import or export with regedit, reg or regini
 id: 21f5f09b-abe9-47c0-bae0-d4aa28db3a4e

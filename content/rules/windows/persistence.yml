@@ -30,8 +30,8 @@ detection:
   selection_write:
     CommandLine|re|i: >-
       (?x)
-      \badd\b|set-itemproperty|new-itemproperty|\bsp\s|\bnp\s|setvalue|\bcopy\b|copy-item|
-      regwrite|\bimport\b|setstringvalue|move|>|out-file
+      \badd\s|set-itemproperty|new-itemproperty|\bsp\s|\bnp\s|setvalue|\bcopy\b|regwrite|
+      \bimport\s|setstringvalue|\bmove\b|>[^&|;]*\\startup\\|out-file|(add|set)-content
   option_boot:
     CommandLine|contains:
       - '\print\'
@@ -83,7 +83,16 @@ detection:
       (?x) ^"?(c:\\windows\\system32\\)?(cmd(\.exe)?"?(\s+/q)?\s+/c\s+(del|rmdir|rd)\s[^&|]*$|
       rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
       (inetcpl\.cpl|iernonce\.dll|advpack\.dll,delnoderundll32))
-  condition: selection and selection_what and not filter_known
+  filter_installed:
+    Details|re|i: >-
+      (?x)
+      ^"?((c:\\windows\\system32\\)?(rundll32|[wc]script)(\.exe)?"?\s+"?)?
+      c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|,][^\\/"&|,]*)+\.(dll|bat|cmd|vbs)"?(,\s*\w+)?$|
+      ^"?(c:\\windows\\system32\\)?rundll32(\.exe)?"?\s+"?c:\\windows\\system32\\\w+\.dll"?,\s*\w+$
+  filter_resumed_setup:
+    TargetObject|contains: '\RunOnce\{'
+    Details|re|i: '^"c:\\programdata\\package cache\\\{[0-9a-f-]+\}\\[^\\"]+\.exe" .*/burn\.'
+  condition: selection and selection_what and not 1 of filter_*
 falsepositives:
   - Small programs that users install themselves
 level: medium
@@ -228,6 +237,7 @@ detection:
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
         - 'C:\Windows\System32\usrlogon.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
   remote_registry:
@@ -310,13 +320,11 @@ detection:
       - appcertdlls
       - appinit_dlls
       - command processor
-      - dontdisplaynetworkselectionui
       - 'exefile\shell\open'
       - helper
       - image file execution options
       - profil
       - 'provisioning\commands'
-      - screensave
       - scrnsave.exe
       - silentprocessexit
       - 'txtfile\shell\open'
@@ -324,9 +332,9 @@ detection:
       - 'wbem\ess'
     CommandLine|re|i: >-
       (?x)
-      image\ file\ execution\ options|netsh.*helper|vmwaretoolboxcmd.*script|
-      provisioning\\commands|screensave(active|timeout|r?issecure)|
-      dontdisplaynetworkselectionui|silentprocessexit|appinit_dlls|appcertdlls|
+      image\ file\ execution\ options.*(debugger|globalflag|verifierdlls)|
+      (debugger|globalflag).*image\ file\ execution\ options|netsh.*\badd\s+helper|
+      vmwaretoolboxcmd.*script|provisioning\\commands|silentprocessexit|appinit_dlls|appcertdlls|
       \\microsoft\\netsh\b|scrnsave\.exe|command\ processor["']?\s.*autorun|\\treatas|
       \\inprocserver32|cor_(enable_)?profil|\\aedebug|exefile\\shell\\open|
       txtfile\\shell\\open|wbem\\ess|\\natural\ language.*dll
@@ -335,7 +343,9 @@ detection:
       (?x)
       \badd\b|set-itemproperty|new-itemproperty|\bsp\s|regwrite|setx\s|setvalue|\bcopy\b|
       \bimport\b|\bset\b
-  condition: selection_key and selection_write
+  filter_no_library:
+    CommandLine|re|i: '^\S*reg(\.exe)?"?\s+add\s+[^\s&|;]+\\inprocserver32"?(\s+/(f|ve))+$'
+  condition: selection_key and selection_write and not filter_no_library
 falsepositives:
   - Developers
 level: medium
@@ -357,6 +367,7 @@ logsource:
   category: file_event
 detection:
   selection:
+    TargetFilename|contains: ':\Windows\System32\'
     TargetFilename|endswith:
       - '\System32\sethc.exe'
       - '\System32\utilman.exe'
@@ -393,8 +404,8 @@ title: Accessibility binary abuse from the command line
 id: b405691a-be33-43eb-84eb-c9c13662c438
 status: test
 description: >
-  A command replaced or took ownership of an accessibility program, or one of them started a shell.
-  This gives SYSTEM access from the logon screen.
+  A command replaced, took ownership of or set a debugger for an accessibility program, or one of
+  them started a shell. This gives SYSTEM access from the logon screen.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -406,11 +417,11 @@ logsource:
   category: process_creation
 detection:
   option_replace:
-    CommandLine|contains: '.exe'
+    CommandLine|contains: .exe
     CommandLine|re|i: >-
       (?x)
-      (copy|move|ren|rename|takeown|icacls|xcopy|mklink|copy-item).*\\?(sethc|utilman|osk|
-      narrator|magnify|displayswitch|atbroker)\.exe
+      \b(x?copy|move|ren|rename|takeown|icacls|mklink)\b[^&|;]*[\\\s"']
+      (sethc|utilman|osk|narrator|magnify|displayswitch|atbroker)\.exe
   option_child:
     ParentImage|endswith:
       - '\utilman.exe'
@@ -425,7 +436,6 @@ detection:
       - '\pwsh.exe'
       - '\taskmgr.exe'
       - '\regedit.exe'
-      - '\explorer.exe'
       - '\net.exe'
   option_named:
     ParentImage|endswith:
@@ -451,7 +461,15 @@ detection:
       - PowerShell.EXE
       - explorer.exe
       - taskmgr.exe
-  condition: 1 of option_*
+  option_debugger:
+    CommandLine|contains: debugger
+    CommandLine|re|i: >-
+      (?x)
+      \b(add|new-itemproperty|set-itemproperty)\s.*options\\
+      (sethc|utilman|osk|narrator|magnify|displayswitch|atbroker)\.exe.*debugger
+  filter_listing:
+    CommandLine|re|i: '^[^&|;]*\bicacls(\.exe)?"?\s+[^\s&|;]+$'
+  condition: 1 of option_* and not filter_listing
 falsepositives:
   - Unlikely
 level: high
@@ -484,7 +502,7 @@ detection:
       (?x)
       \\temp\\|\\users\\public\\|\\downloads\\|\\programdata\\[^\\]+\.dll|scrobj\.dll|
       \\appdata\\(local|roaming)\\[^\\]+\.(dll|exe)|powershell|mshta|cmd\.exe|
-      \\desktop\\|\.(sct|tmp|dat|png|jpg)$|\\\\
+      \\desktop\\|\.(sct|tmp|dat|png|jpg)$|^"?\\\\[^?]
   trusted_program:
     - Image:
         - 'C:\Windows\System32\msiexec.exe'
@@ -492,6 +510,7 @@ detection:
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
         - 'C:\Windows\System32\svchost.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image|startswith:
@@ -512,7 +531,17 @@ detection:
       - '\LOKALER DIENST'
       - '\SERVICE LOCAL'
       - '\SERVICIO LOCAL'
-  condition: 1 of option_* and (remote_registry or not trusted_program)
+  benign_upgrade:
+    TargetObject|startswith: ['HKCR\', 'HKLM\']
+    TargetObject|endswith: '\TreatAs\(Default)'
+  benign_notifications:
+    TargetObject|endswith: '\LocalServer32\(Default)'
+    Details|re|i: '^"[^"]+\.exe" -+ToastActivated$'
+  script_writer:
+    Image|re|i: '\\(reg|regedit|powershell|pwsh|cmd|[wc]script|mshta)\.exe$'
+  condition: >-
+    1 of option_* and (remote_registry or not trusted_program) and (script_writer or not 1 of
+    benign_*)
 falsepositives:
   - Software that users install themselves
 level: medium
@@ -547,6 +576,7 @@ detection:
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
         - 'C:\Windows\System32\svchost.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
   remote_registry:
@@ -601,6 +631,7 @@ detection:
         - 'C:\Windows\SysWOW64\poqexec.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -637,6 +668,7 @@ detection:
         'C:\Windows\SysWOW64\msiexec.exe', 'C:\Windows\System32\drvinst.exe',
         'C:\Windows\System32\poqexec.exe', 'C:\Windows\SysWOW64\poqexec.exe',
         'C:\Windows\System32\svchost.exe']
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
   trusted_folder:
@@ -684,6 +716,7 @@ detection:
         - 'C:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\services.exe'
         - 'C:\Windows\System32\drvinst.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -754,7 +787,10 @@ logsource:
 detection:
   selection:
     TargetObject|contains: '\Environment\UserInitMprLogonScript'
-  condition: selection
+  filter_removed:
+    - EventType|startswith: Delete
+    - Details: '(Empty)'
+  condition: selection and not filter_removed
 falsepositives:
   - Legacy drive mapping
 level: high
@@ -791,8 +827,8 @@ title: Screensaver set to a custom program
 id: d6b93fc2-e5d9-430e-a559-531f7d20ae99
 status: test
 description: >
-  The screensaver was set by a script or to a program outside the Windows directory. It runs
-  whenever the user is idle.
+  A script set a screensaver that is not part of Windows, or the screensaver is a program outside
+  the Windows directory. It runs whenever the user is idle.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -824,7 +860,12 @@ detection:
   filter_policy:
     Details|contains: ['C:\Windows\System32\', '%SystemRoot%', '(Empty)']
     Image: 'C:\Windows\System32\svchost.exe'
-  condition: selection and 1 of option_* and not filter_policy
+  filter_built_in:
+    Details|re|i: >-
+      (?x)
+      ^((c:\\windows|%+(systemroot|windir)%+)\\system32\\)?
+      (scrnsave|bubbles|mystify|ribbons|photoscreensaver|sstext3d)\.scr$|^\(empty\)$
+  condition: selection and 1 of option_* and not 1 of filter_*
 falsepositives:
   - Scripts that set a corporate screensaver
 level: medium
@@ -1147,7 +1188,10 @@ detection:
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
-  condition: 1 of option_* and (remote_registry or not 1 of trusted_*)
+  filter_installed_add_in:
+    TargetObject|contains: '\Excel\Options\OPEN'
+    Details|re|i: '^(/r )?"?(c:\\program files( \(x86\))?(\\[^.\\/"][^\\/"]*)+|analys32)\.xll"?$'
+  condition: 1 of option_* and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Scripted deployment of Office settings
 level: medium
@@ -1220,6 +1264,7 @@ detection:
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
         - 'C:\Windows\System32\svchost.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -1231,7 +1276,14 @@ detection:
   remote_registry:
     Image|endswith: '\svchost.exe'
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
-  condition: selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*)
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  condition: >-
+    selection and not 1 of filter_* and (remote_registry or script_host or not 1 of trusted_*)
 falsepositives:
   - Installers of software with its own file format
 level: high
@@ -1434,13 +1486,12 @@ detection:
     Image|endswith: '\appcmd.exe'
     CommandLine|re|i: >-
       (?x)
-      (install\s+module|add\s+module|dontlog|httplogging|system\.webserver/rewrite)
+      (install\s+module|add\s+module|dontlog\W+true|selectivelogging|system\.webserver/rewrite)
   option_shell:
     CommandLine|contains:
       - New-WebGlobalModule
       - Enable-WebGlobalModule
       - Set-WebGlobalModule
-      - gacutil
       - Install-TransportAgent
       - Enable-TransportAgent
   filter_setup:
@@ -1455,6 +1506,9 @@ detection:
         - '\webdeploy.exe'
         - '\vs_installer.exe'
         - '\devenv.exe'
+  option_assembly:
+    ParentImage|endswith: '\w3wp.exe'
+    CommandLine|contains: gacutil
   condition: 1 of option_* and not filter_setup
 falsepositives:
   - Web server administrators
@@ -1493,8 +1547,8 @@ detection:
       - xp_cmdshell
     CommandLine|re|i: >-
       (?x)
-      (sqlcmd|osql|isql|invoke-sqlcmd).*(xp_cmdshell|sp_oacreate|sp_configure|clr\ enabled|
-      trustworthy)
+      (sqlcmd|osql|isql).*(xp_cmdshell|sp_oacreate|clr\ enabled|trustworthy\s+on|
+      sp_configure\W+(ole\ automation|ad\ hoc\ distributed|external\ scripts))
   condition: 1 of option_*
 falsepositives:
   - Administrators recovering a lost password
@@ -1541,8 +1595,13 @@ detection:
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
   traversal:
     Details|contains: '..'
+  library:
+    TargetObject|endswith: '_PATH'
+  script_writer:
+    Image|re|i: '\\(reg|regedit|setx|powershell|pwsh|cmd|[wc]script|mshta)\.exe$'
   condition: >-
-    selection and (remote_registry or not 1 of trusted_*) and (traversal or not benign_known)
+    selection and (library or script_writer or remote_registry) and (remote_registry or not 1 of
+    trusted_*) and (traversal or not benign_known)
 falsepositives:
   - Application performance monitoring
 level: medium
@@ -1685,11 +1744,12 @@ detection:
   selection_what:
     Details|re|i: >-
       (?x)
-      powershell|pwsh|mshta|curl|certutil|bitsadmin|finger|msiexec.*http|rundll32|regsvr32|
-      wscript|cscript|https?:.*(\||iex|cmd)|\s{20}|captcha|not\ a\ robot|-enc|hidden
-  filter_plain:
-    Details|re|i: '^(powershell(\.exe)?|pwsh|mshta)(\\1)?$'
-  condition: selection and selection_what and not filter_plain
+      \b(powershell|pwsh|mshta|curl|certutil|bitsadmin|msiexec|rundll32|regsvr32|[wc]script)
+      (\.exe)?"?\s.*(https?:|ftp:|script:|\\\\\S+@|\b(iex|iwr|irm)\b|invoke-|download|base64|
+      -decode|\s-e(c|n[a-z]*)?\s|\s-w[a-z]*\s+(h|1|mi)|\\temp\\|%temp%|\b\d+(\.\d+){3}\b)|
+      \bmshta(\.exe)?\s+\S|\bcurl(\.exe)?\s.*(\||\s-o)|\bfinger(\.exe)?\s+\S*@|
+      https?:.*(\||\biex\b|\bcmd\s)|\s{20}|\s.*captcha|not\ a\ robot
+  condition: selection and selection_what
 falsepositives:
   - Administrators who paste commands into the Run dialog
 level: high

@@ -102,12 +102,40 @@ falsepositives:
   - Administrators
 level: low
 ---
+title: Interactive shell opened through PsExec
+id: 95bb6221-c249-4612-ac93-cd70ed2821da
+status: test
+description: >
+  The service of PsExec or a similar tool started a shell without a command, so a remote user has a
+  prompt on this host. Deployment scripts pass a command instead.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.execution
+  - attack.t1569.002
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection:
+    ParentImage|endswith:
+      - '\psexesvc.exe'
+      - '\remcomsvc.exe'
+      - '\csexecsvc.exe'
+      - '\winexesvc.exe'
+    CommandLine|re|i: '^"?([a-z]:\\[^"\s]*\\)?(cmd|powershell|pwsh)(\.exe)?"?\s*$'
+  condition: selection
+falsepositives:
+  - Administrators who troubleshoot a host
+level: medium
+---
 title: Named pipe of Cobalt Strike or another attack tool
 id: 7d492caa-6adb-445b-9d3c-d600025db60e
 status: test
 description: >
-  A named pipe has the default name of a C2 framework or remote execution tool. An implant is
-  probably running on this host.
+  A named pipe has the default name of a C2 framework or another attack tool. An implant is probably
+  running on this host.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -121,17 +149,41 @@ detection:
   selection:
     PipeName|re|i: >-
       (?x)
-      ^\\(msse-[0-9a-f]+-server|postex_|postex_ssh_|status_[0-9a-f]+$|msagent_|
-      mojo\.5688\.8052\.|remcom|csexecsvc|paexec|winexesvc|isapi(http|dg)|sdlrpc|ahexec|
-      winsession|lsassw|46a676ab7f179e511e30dd2dc41bd388|9f81f59bc58452127884ce513865ed20|
+      ^\\(msse-[0-9a-f]+-server|postex_|status_[0-9a-f]{2}$|msagent_[0-9a-f]{2,4}$|
+      mojo\.5688\.8052\.(183894939787088877|35780273329370473)|
+      46a676ab7f179e511e30dd2dc41bd388|9f81f59bc58452127884ce513865ed20|
       e710f28d59aa529d6792ca6ff0ca1b34|rpchlp_3|nasemasemaplp|demoagent_[0-9]+|gruntsvc|
-      svcctl_|mimikatz|cachedump|lsadump|wceservicepipe|psexec_meter|meterpreter|coerced|
-      \\?pipe\\roguepotato|roguepotato|petitpotam|efsexec|adaptix|sliver|havoc|interprocess_|
-      dserv|win_svc$|spoolss_[a-z0-9_]+|evil[a-z0-9_]*|bizkaz|
-      583da945-62af-10e8-4902-a8f205c72b2e)
+      mimikatz|cachedump|lsadump|wceservicepipe|psexec_meter|meterpreter|
+      (\\?pipe\\)?roguepotato|petitpotam|bizkaz|583da945-62af-10e8-4902-a8f205c72b2e)
   condition: selection
 falsepositives:
   - Unlikely
+level: high
+---
+title: Named pipe with a name that attack tools also use
+id: b64f1f97-8afd-462a-ab8a-afd843c6f666
+status: test
+description: >
+  A named pipe has the name of RemCom, which Impacket uses for remote execution, or a generic name
+  that a known implant has used.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.lateral-movement
+  - attack.t1570
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: pipe_created
+detection:
+  selection:
+    PipeName|re|i: >-
+      (?x)
+      ^\\(remcom|csexecsvc|isapi(http|dg)|sdlrpc|ahexec|winsession|lsassw|svcctl_|coerced|
+      efsexec|adaptix|sliver|havoc|interprocess_[0-9a-f]+$|dserv[0-9a-f]*$|win_svc$|spoolss_|evil)
+  condition: selection
+falsepositives:
+  - Management products that include RemCom
 level: high
 ---
 title: PsExec named pipe created
@@ -194,7 +246,7 @@ detection:
       - wmiexec
     CommandLine|re|i: >-
       (?x)
-      invoke-(wmimethod|cimmethod).*(-computername|-cimsession|win32_process)|invoke-wmiexec|
+      invoke-(wmimethod|cimmethod).*win32_(process|product)|invoke-wmiexec|
       wmiexec|new-cimsession.*invoke
   condition: 1 of option_*
 falsepositives:
@@ -345,12 +397,18 @@ detection:
       - '\cmd.exe'
       - '\powershell.exe'
       - '\mshta.exe'
-      - '\rundll32.exe'
       - '\regsvr32.exe'
       - '\foxprow.exe'
       - '\schdplus.exe'
       - '\winproj.exe'
       - '\wscript.exe'
+  option_office_library:
+    ParentImage|endswith: ['\excel.exe', '\winword.exe', '\outlook.exe', '\powerpnt.exe',
+      '\visio.exe']
+    ParentCommandLine|contains: '-Embedding'
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: >-
+      rundll32(\.exe)?"?\s*$|script:|(\\\\|\\users\\|\\temp\\|\\programdata\\)[^,]*,
   option_command:
     CommandLine|contains:
       - MMC20.Application
@@ -413,7 +471,13 @@ detection:
         (?x) ^[^\s&|;]+(\s+-(no[a-z]+|(ex[a-z]*|ep|w[a-z]*)\s+[a-z]+))*\s+-file\s+
         "c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.ps1"[^&|]*$
     - CommandLine: '"C:\Windows\System32\cmd.exe" /k'
-  condition: selection and not filter_known
+  filter_system_library:
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: >-
+      (?x)
+      ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+(/d\s+)?"?(c:\\windows\\system32\\)?
+      (dsquery|dsuiext|cryptext|keymgr|newdev|tcpmonui)\.dll"?[,\s]\s*[a-z]\w+(\s+-\w+)*\s*$
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Snap-ins that call scripts
 level: medium
@@ -632,6 +696,7 @@ detection:
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\omadmclient.exe'
         - 'C:\Windows\System32\mmc.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -685,6 +750,7 @@ detection:
         - 'C:\Windows\System32\omadmclient.exe'
         - 'C:\Windows\System32\SystemPropertiesRemote.exe'
         - 'C:\Windows\System32\SystemSettingsAdminFlows.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -701,8 +767,8 @@ title: RDP file opened from an email or download
 id: d7fea293-28bb-45c6-b407-02e73884c2bc
 status: test
 description: >
-  The Remote Desktop client opened an .rdp file from mail, a download or an archive. A malicious
-  file exposes local drives to the attacker's server.
+  The Remote Desktop client opened an .rdp file from mail or a downloaded archive. A malicious file
+  exposes local drives to the attacker's server.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -715,20 +781,44 @@ logsource:
 detection:
   option_file:
     Image|endswith: '\mstsc.exe'
-    CommandLine|re|i: '(content\.outlook|\\downloads\\|\\temp\\|\.zip\\).*\.rdp'
+    CommandLine|re|i: '(content\.outlook|\\olk\\attachments\\|\.zip[\\.]|\\temp\\(7z|rar\$)).*\.rdp'
   option_parent:
     Image|endswith: '\mstsc.exe'
     ParentImage|endswith:
       - '\outlook.exe'
       - '\winword.exe'
-      - '\chrome.exe'
-      - '\msedge.exe'
-      - '\firefox.exe'
       - '\thunderbird.exe'
   condition: 1 of option_*
 falsepositives:
   - Virtual desktops that are accessed through a downloaded file
 level: medium
+---
+title: RDP file opened from a browser or temporary directory
+id: 8192d4f5-2150-4d69-82cb-d6bdfdd0725e
+status: test
+description: >
+  The Remote Desktop client opened a downloaded .rdp file. Cloud consoles and remote desktop portals
+  issue such files, but a malicious one exposes local drives to the attacker's server.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.lateral-movement
+  - attack.t1021.001
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  option_file:
+    Image|endswith: '\mstsc.exe'
+    CommandLine|re|i: '\\(downloads|temp)\\.*\.rdp'
+  option_parent:
+    Image|endswith: '\mstsc.exe'
+    ParentImage|endswith: ['\chrome.exe', '\msedge.exe', '\firefox.exe']
+  condition: 1 of option_*
+falsepositives:
+  - Cloud consoles and remote desktop portals
+level: low
 ---
 title: Port forwarding with netsh or SSH
 id: adef756f-4f25-4a15-bd79-8be0c8a949f7
@@ -762,7 +852,7 @@ detection:
     CommandLine|re|i: >-
       (?x)
       \s-(r|l)\s+\S*:(127\.0\.0\.1|localhost)?:?(3389|445|5985|22)\b|
-      stricthostkeychecking=no.*-r
+      stricthostkeychecking=no.*\s-r\s*\S*[0-9]:
   condition: 1 of option_*
 falsepositives:
   - Administrators who use a jump host
@@ -839,14 +929,18 @@ detection:
       - tcp 3389
       - tcp 5985
       - start --all --config
-      - 'authtoken '
       - '--reverse --port'
       - frpc.ini
       - frpc.toml
       - '-L 0.0.0.0:'
       - 'localproxy -'
       - DNSExfiltrator
-      - '-connect '
+  option_arguments:
+    CommandLine|contains: ['authtoken ', '-connect ']
+    CommandLine|re|i: >-
+      (?x)
+      (\s|\sadd-|\s--)authtoken\s.*\b(tcp|http)\s|ngrok.*authtoken|config\s+add-authtoken|
+      \s-connect\s+\S+:[0-9]+\s.*-(ignore-cert|accept-fingerprint|retry|pass)\b
   filter_shipped:
     Image|startswith:
       - 'C:\Program Files\Tailscale\'
@@ -936,7 +1030,7 @@ id: cd72e568-bb18-460b-b3b9-b8592df20cfd
 status: test
 description: >
   A remote access tool was installed without a user interface, was given a password on the command
-  line, or started a shell. Attackers deploy it in this way.
+  line, or ran from a staging directory. Attackers deploy it in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -973,7 +1067,49 @@ detection:
       (?x)
       echo\s+\S+\s*\|.*--set-password|--meshservicename|--install\s.*--start-with-win|
       e=access&y=guest
-  option_child:
+  option_place:
+    Image|contains:
+      - anydesk
+      - client32
+      - meshagent
+      - rutserv
+      - screenconnect.client
+      - ultravnc
+      - winvnc
+    Image|re|i: >-
+      (?x)
+      \\(users\\public|temp|programdata|downloads|music|perflogs)\\(.*\\)?(client32|rutserv|
+      winvnc|meshagent[a-z0-9_]*|screenconnect\.client[a-z0-9_]*|anydesk|ultravnc)\.exe$
+  filter_service_start:
+    ParentImage: 'C:\Windows\System32\services.exe'
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  filter_support_session:
+    Image|endswith: '\Downloads\AnyDesk.exe'
+    CommandLine|re|i: 'anydesk\.exe"?(\s+--(local-)?(service|control|backend))?\s*$'
+  condition: 1 of option_* and not 1 of filter_*
+falsepositives:
+  - Support teams that use the tool
+level: medium
+---
+title: Remote access software spawned a shell
+id: 54b9fb51-8443-4fc4-bace-c35a7be87e07
+status: test
+description: >
+  The agent of a remote access tool started a shell or script host, so its operator is running
+  commands on this host.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.command-and-control
+  - attack.t1219.002
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection:
     ParentImage|endswith:
       - '\screenconnect.clientservice.exe'
       - '\meshagent.exe'
@@ -993,23 +1129,10 @@ detection:
       - '\mshta.exe'
       - '\wscript.exe'
       - '\rundll32.exe'
-  option_place:
-    Image|contains:
-      - anydesk
-      - client32
-      - meshagent
-      - rutserv
-      - screenconnect.client
-      - ultravnc
-      - winvnc
-    Image|re|i: >-
-      (?x)
-      \\(users\\public|temp|programdata|downloads|music|perflogs)\\(.*\\)?(client32|rutserv|
-      winvnc|meshagent[a-z0-9_]*|screenconnect\.client[a-z0-9_]*|anydesk|ultravnc)\.exe$
-  condition: 1 of option_*
+  condition: selection
 falsepositives:
-  - Support teams that use the tool
-level: medium
+  - Help desks and managed service providers
+level: low
 ---
 title: Remote access software files created
 id: 5f8ed0f4-14d3-4f1b-8195-0206c68506bc
@@ -1110,8 +1233,8 @@ title: Suspicious process connected to an RDP, SMB, WinRM, Kerberos or LDAP port
 id: 2a481269-a87a-495e-a332-3475b50581e5
 status: test
 description: >
-  A script host or a program in a user-writable directory connected to RDP, SMB, WinRM, Kerberos or
-  LDAP. Offensive tools bring their own clients.
+  A script host or a program in a user-writable directory connected to RDP, SMB, WinRM or Kerberos,
+  or a program in a public directory to RPC or LDAP. Offensive tools bring their own clients.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1165,10 +1288,49 @@ detection:
     DestinationIp|cidr:
       - '127.0.0.0/8'
       - '::1/128'
+  filter_account_lookup:
+    DestinationPort: [135, 389]
+    Image|contains: ['\AppData\Local\Temp\', '\Downloads\', '\ProgramData\', '\Windows\Temp\']
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Software that users install themselves
 level: medium
+---
+title: RPC or LDAP connection from a temporary or data directory
+id: 9e273f2a-1c28-4493-801c-60afa667d44e
+status: test
+description: >
+  A program in a temporary, download or data directory connected to RPC or LDAP. Windows does this
+  for any program that looks up a domain account, and so do enumeration tools.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.lateral-movement
+  - attack.t1021
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: network_connection
+detection:
+  selection:
+    Initiated: 'true'
+    DestinationPort: [135, 389]
+    Image|contains: ['\AppData\Local\Temp\', '\Downloads\', '\ProgramData\', '\Windows\Temp\']
+  filter_known:
+    Image|startswith:
+      - 'C:\Program Files\Microsoft\'
+      - 'C:\Program Files (x86)\Microsoft\'
+      - 'C:\ProgramData\Microsoft\Windows Defender\'
+      - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
+      - 'C:\ProgramData\Package Cache\'
+  filter_self:
+    DestinationIp|cidr:
+      - '127.0.0.0/8'
+      - '::1/128'
+  condition: selection and not 1 of filter_*
+falsepositives:
+  - Installers and management agents on domain members
+level: low
 ---
 title: Connection to a common C2 port or abused web service
 id: bfd5f940-15f4-40eb-aabc-b0747d97973a
@@ -1250,6 +1412,9 @@ detection:
       DestinationPort: 443
     - Image|contains: '\Tor Browser\Browser\'
       DestinationPort: [9001, 9030, 9050, 9150]
+  filter_internal_service:
+    DestinationPort: [5555, 8531, 9001, 9030]
+    DestinationIp|cidr: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Developers' own services
@@ -1454,6 +1619,34 @@ detection:
   condition: 1 of option_*
 falsepositives:
   - Developers
+level: low
+---
+title: QEMU used as a network tunnel
+id: 6e3700f4-3695-4eab-9a0d-eef9ba6f1c6c
+status: test
+description: >
+  QEMU connected a virtual network to a socket on another host. Attackers use an empty virtual
+  machine in this way to reach an internal network.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.command-and-control
+  - attack.t1572
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection:
+    CommandLine|contains: 'connect='
+    CommandLine|re|i: '-(netdev|net|nic)\s+\S*connect='
+  filter_local:
+    CommandLine|re|i: 'connect=(127\.0\.0\.1|localhost)?:'
+  second_socket:
+    CommandLine|re|i: 'connect=.*connect='
+  condition: selection and (second_socket or not filter_local)
+falsepositives:
+  - Network laboratories that span several hosts
 level: medium
 ---
 title: OpenSSH server installed or started on Windows

@@ -80,9 +80,9 @@ detection:
       - wscript
     CommandLine|re|i: >-
       (?x)
-      powershell|pwsh|cmd(\.exe)?\s+/c|%comspec%|mshta|rundll32|regsvr32|wscript|cscript|
-      \\users\\public\\|\\temp\\|\\appdata\\|\\downloads\\|\\perflogs\\|\\windows\\tasks\\|\\\\(127\.0\.0\.1|
-      localhost)\\
+      (bin[a-z0-9_]*\s*=|(new|set)-service\s).*(powershell|pwsh|cmd(\.exe)?\s+/c|%comspec%|mshta|
+      rundll32|regsvr32|wscript|cscript)|\\users\\public\\|\\temp\\|\\appdata\\|\\downloads\\|
+      \\perflogs\\|\\windows\\tasks\\|\\\\(127\.0\.0\.1|localhost)\\
   condition: selection_tool and selection_what
 falsepositives:
   - In-house deployment scripts
@@ -119,7 +119,7 @@ detection:
     CommandLine|contains:
       - set-service
       - win32_service
-    CommandLine|re|i: 'set-service\s.*-binarypathname|win32_service.*(change|pathname)'
+    CommandLine|re|i: 'set-service\s.*-binarypathname|win32_service.*\bchange\b'
   condition: 1 of option_*
 falsepositives:
   - Service repairs
@@ -154,7 +154,18 @@ detection:
       - Set-Service -SecurityDescriptorSddl
       - '-SecurityDescriptorSddl'
       - subinacl
-  condition: 1 of option_*
+  installer:
+    - ParentImage:
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - ParentImage|startswith:
+        - 'C:\Program Files\'
+        - 'C:\Program Files (x86)\'
+  shell_parent:
+    ParentImage|re|i: '\\(pwsh|bash|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
+  hiding:
+    CommandLine|contains: ['(D;', scmanager]
+  condition: 1 of option_* and (hiding or shell_parent or not installer)
 falsepositives:
   - Service hardening
 level: medium
@@ -192,7 +203,13 @@ detection:
     Details|re|i: >-
       (?x) ^("|\\\?\?\\)?c:\\programdata\\microsoft\\windows\ defender(\\[^.\\/][^\\/]*)+$|
       ^\\\?\?\\[^&|]*\\temp\\+cpuz[0-9]+\\cpuz[0-9]+_x(32|64)\.sys$
-  condition: 1 of option_* and not filter_known
+  filter_installed_recovery:
+    TargetObject|endswith: '\FailureCommand'
+    Details|re|i: >-
+      (?x)
+      ^"?(c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.(exe|bat|cmd)"?(\s+[-/]*\w+)?$|
+      (c:\\windows|%+(systemroot|windir)%+)\\system32\\(mrt|shutdown)\.exe[^&|]*$)
+  condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Tools that install a temporary driver
 level: high
@@ -240,8 +257,8 @@ title: Service Control Manager spawned a shell
 id: 12bbca15-8533-4017-87eb-13f3c22eb18b
 status: test
 description: >
-  Services.exe started a shell or script host directly. Remote execution tools create a service for
-  each command.
+  Services.exe directly started a shell, a script host, or rundll32 for anything but a plain call of
+  a system library. Remote execution tools create a service for each command.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -259,9 +276,12 @@ detection:
       - '\powershell.exe'
       - '\pwsh.exe'
       - '\mshta.exe'
-      - '\rundll32.exe'
       - '\wscript.exe'
       - '\regsvr32.exe'
+  selection_library:
+    ParentImage|endswith: '\services.exe'
+    Image|endswith: '\rundll32.exe'
+    CommandLine|contains: rundll32
   filter_known:
     - CommandLine|re|i: >-
         (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
@@ -270,10 +290,44 @@ detection:
     - CommandLine|re|i: >-
         (?x) ^[^\s&|;]+(\s+-(no[a-z]+|(ex[a-z]*|ep|w[a-z]*)\s+[a-z]+))*\s+-file\s+
         "c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.ps1"[^&|]*$
-  condition: selection and not filter_known
+  filter_system_library:
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: >-
+      (?x)
+      ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+(/d\s+)?"?(c:\\windows\\system32\\)?
+      \w+\.dll"?[,\s]\s*[a-z]\w+(\s+-\w+)*\s*$
+  condition: 1 of selection* and not 1 of filter_*
 falsepositives:
   - In-house services that wrap a script
 level: medium
+---
+title: Service Control Manager called a system library with rundll32
+id: 3e8fe20d-c859-44a3-bc7e-fb8aa1a8eb16
+status: test
+description: >
+  Services.exe started rundll32 for a library in the system directory. Windows 7 runs maintenance
+  tasks in this way, but an intruder with administrative rights can place a library there.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.execution
+  - attack.t1569.002
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection:
+    ParentImage|endswith: '\services.exe'
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: >-
+      (?x)
+      ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+(/d\s+)?"?(c:\\windows\\system32\\)?
+      \w+\.dll"?[,\s]\s*[a-z]\w+(\s+-\w+)*\s*$
+  condition: selection
+falsepositives:
+  - Scheduled maintenance, such as the creation of restore points
+level: low
 ---
 title: Scheduled task created from the command line
 id: 073e2220-5336-4c4f-90f5-6ef08334f3a5
@@ -352,7 +406,9 @@ detection:
   selection_what:
     CommandLine|re|i: >-
       (?x)
-      mshta|rundll32|regsvr32|\s-(e|en|enc|encodedcommand|w|windowstyle|c|command)\s|iex|http|
+      mshta|rundll32|regsvr32|
+      (schtasks|scheduledtask).*\s-(e|en|enc|encodedcommand|w|windowstyle|c|command)\s|
+      \biex\b|https?:|
       \\users\\public\\|\\temp\\|%temp%|%appdata%|\\appdata\\|\\programdata\\[^\\]+\.(exe|
       bat)|\\downloads\\|\\perflogs\\|\\windows\\tasks\\|curl\s|certutil|bitsadmin|base64|
       \.hta\b|/xml\s+\S+\.(txt|tmp|dat|png|jpg|log|cfg)|\bssh(\.exe)?\s|
@@ -363,7 +419,12 @@ detection:
   indirect:
     - CommandLine|contains: ['..', pwsh, bash, node.exe, python]
     - CommandLine|re|i: '[-/]tr\b.*[-/]tr"?\s|\s"?[-/]xml\b'
-  condition: selection_tool and selection_what and (indirect or not benign_known)
+  filter_definition:
+    Image|endswith: '\schtasks.exe'
+    CommandLine|re|i: '\s[-/]xml\s+("[^"]+\.xml"|[^\s"]+\.xml(\s|$))'
+    ParentImage|re|i: '(\\msiexec\.exe|(setup|install|update)[^\\]*\.exe|\.tmp)$'
+  condition: >-
+    selection_tool and selection_what and not filter_definition and (indirect or not benign_known)
 falsepositives:
   - Administrators who schedule scripts
 level: medium
@@ -488,6 +549,7 @@ detection:
         - 'C:\Windows\System32\svchost.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -504,8 +566,8 @@ title: Scheduled task written directly to the registry
 id: c88f8f8d-6d13-4f66-8898-fb65775454b7
 status: test
 description: >
-  A task was written to the registry by a process other than Task Scheduler, or its index was set to
-  zero. This hides the task and avoids its creation event.
+  A process other than Task Scheduler wrote a task to the registry or set its index to zero. This
+  hides the task and avoids its creation event.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -530,9 +592,10 @@ detection:
       - '\python.exe'
       - '\wmiprvse.exe'
   filter_windows:
-    TargetObject|contains: '\Tree\Microsoft\Windows\UpdateOrchestrator\'
     Image: 'C:\Windows\System32\svchost.exe'
-  condition: 1 of option_* and not filter_windows
+  remote_registry:
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: 1 of option_* and (remote_registry or not filter_windows)
 falsepositives:
   - Repair of a broken task
 level: high
@@ -562,7 +625,6 @@ detection:
     CommandLine|contains:
       - '/tn'
       - '\registry\regidlebackup'
-      - appraiser
       - bitlocker
       - exploit guard
       - exploitguard
@@ -575,7 +637,7 @@ detection:
     CommandLine|re|i: >-
       (?x)
       systemrestore|windows\ defender|windowsupdate|updateorchestrator|windowsbackup|
-      bitlocker|exploitguard|\\registry\\regidlebackup|appraiser|/tn\s+["']?\*|
+      bitlocker|exploitguard|\\registry\\regidlebackup|/tn\s+["']?\*|
       exploit\ guard|malicious\ software
   condition: selection_tool and selection_what
 falsepositives:

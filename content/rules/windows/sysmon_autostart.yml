@@ -34,6 +34,7 @@ detection:
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -132,6 +133,7 @@ detection:
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -177,6 +179,7 @@ detection:
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -219,6 +222,7 @@ detection:
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -262,6 +266,7 @@ detection:
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -409,8 +414,8 @@ title: Accessibility program hijacked in the registry
 id: 5b308b76-ed5f-4ccd-8c6c-48626841da47
 status: test
 description: >
-  A debugger was set for an accessibility program, or an assistive technology was registered. Both
-  can run as SYSTEM on the logon screen.
+  A debugger was set for an accessibility program, or a shell or a program in a temporary directory
+  was registered as an assistive technology. Both can run as SYSTEM on the logon screen.
 author: Watchfire
 date: 2026-12-27
 tags:
@@ -433,6 +438,10 @@ detection:
   selection_technology:
     TargetObject|contains: '\Accessibility\ATs\'
     TargetObject|endswith: '\StartExe'
+    Details|re|i: >-
+      (?x)
+      \b(cmd|powershell|pwsh|mshta|rundll32|regsvr32|[wc]script|taskmgr)\b|
+      \\(users\\public|temp|perflogs)\\
   benign_installed:
     Details|startswith:
       - 'C:\Program Files\'
@@ -448,6 +457,7 @@ detection:
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -460,9 +470,11 @@ detection:
     Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
   traversal:
     Details|contains: '..'
+  filter_cleared:
+    Details: '(Empty)'
   condition: >-
-    1 of selection* and (script_host or not 1 of trusted_*) and (traversal or not
-    benign_installed)
+    1 of selection* and not filter_cleared and (script_host or not 1 of trusted_*) and (traversal or
+    not benign_installed)
 falsepositives:
   - Screen reader setup
 level: high
@@ -516,6 +528,7 @@ detection:
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -566,6 +579,7 @@ detection:
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'

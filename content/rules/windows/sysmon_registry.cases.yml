@@ -54,6 +54,10 @@
        Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\DsrmAdminLogonBehavior',
        Details: 'DWORD (0x00000002)', User: 'NT AUTHORITY\SYSTEM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\servicing\TrustedInstaller.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\DsrmAdminLogonBehavior',
+       Details: 'DWORD (0x00000002)'}
 - rule: LSASS prepared for credential dumping in the registry
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -89,6 +93,30 @@
        Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
        TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows NT\CurrentVersion\SilentProcessExit\lsass.exe\ReportingMode',
        Details: 'DWORD (0x00000001)', User: 'NT AUTHORITY\SYSTEM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       EventType: SetValue, Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\Windows Error
+         Reporting\LocalDumps\lsass.exe\DumpType', Details: 'DWORD (0x00000002)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\servicing\TrustedInstaller.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows
+         NT\CurrentVersion\SilentProcessExit\lsass.exe\ReportingMode',
+       Details: 'DWORD (0x00000001)'}
+- rule: Crash dumps or debugging enabled for LSASS
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       EventType: SetValue, Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\Windows Error
+         Reporting\LocalDumps\lsass.exe\DumpType', Details: 'DWORD (0x00000002)'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       EventType: SetValue, Image: 'C:\Windows\System32\reg.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\Windows Error
+         Reporting\LocalDumps\app.exe\DumpType', Details: 'DWORD (0x00000002)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       EventType: SetValue, Image: 'C:\Windows\servicing\TrustedInstaller.exe',
+       TargetObject: 'HKLM\SOFTWARE\Microsoft\Windows\Windows Error
+         Reporting\LocalDumps\lsass.exe\DumpType', Details: 'DWORD (0x00000002)'}
 - rule: Local account added to the SAM registry hive
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -135,6 +163,12 @@
        Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
        TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\000001F5\F', Details: 'Binary Data',
        User: 'NT AUTHORITY\SYSTEM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       EventType: SetValue, Image: 'D:\Windows\System32\lsass.exe',
+       TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\000001F5\F', Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\servicing\TrustedInstaller.exe',
+       TargetObject: 'HKLM\SAM\SAM\Domains\Account\Users\000001F5\F', Details: 'Binary Data'}
 - rule: Boot or logon autostart entry outside the Run keys
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,
@@ -170,6 +204,14 @@
        Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Session Manager\BootExecute',
        Details: 'Binary Data', User: 'NT AUTHORITY\SYSTEM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       EventType: SetValue, Image: 'C:\Program Files\Antivirus\service.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Session Manager\BootExecute',
+       Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\servicing\TrustedInstaller.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Session Manager\BootExecute',
+       Details: 'Binary Data'}
 - rule: Print monitor added through the spooler
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,

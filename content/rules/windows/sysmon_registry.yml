@@ -62,6 +62,7 @@ detection:
         - 'C:\Windows\System32\omadmclient.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -91,10 +92,7 @@ logsource:
   category: registry_set
 detection:
   selection_dump:
-    TargetObject|contains:
-      - '\SilentProcessExit\lsass.exe'
-      - '\LocalDumps\lsass.exe'
-      - '\Image File Execution Options\lsass.exe\GlobalFlag'
+    TargetObject|contains: '\SilentProcessExit\lsass.exe'
   selection_plaintext:
     TargetObject|endswith: '\WDigest\UseLogonCredential'
     Details: 'DWORD (0x00000001)'
@@ -108,6 +106,7 @@ detection:
         - 'C:\Windows\System32\omadmclient.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -118,6 +117,49 @@ detection:
   condition: 1 of selection* and (remote_registry or not 1 of trusted_*)
 falsepositives:
   - Support staff debugging an LSASS crash
+level: high
+---
+title: Crash dumps or debugging enabled for LSASS
+id: 71c86628-f04f-4e6c-bb3a-27f824390cba
+status: test
+description: >
+  A setting makes Windows dump LSASS when it crashes, or sets debugging flags for it. The dump
+  contains credentials.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.credential-access
+  - attack.t1003.001
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: registry_set
+detection:
+  selection:
+    TargetObject|contains:
+      - '\LocalDumps\lsass.exe'
+      - '\Image File Execution Options\lsass.exe\GlobalFlag'
+  trusted_policy:
+    - Image:
+        - 'C:\Windows\System32\svchost.exe'
+        - 'C:\Windows\System32\services.exe'
+        - 'C:\Windows\System32\lsass.exe'
+        - 'C:\Windows\System32\poqexec.exe'
+        - 'C:\Windows\SysWOW64\poqexec.exe'
+        - 'C:\Windows\System32\omadmclient.exe'
+        - 'C:\Windows\System32\msiexec.exe'
+        - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
+    - Image|startswith: 'C:\Windows\WinSxS\'
+      Image|endswith: '\TiWorker.exe'
+    - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
+  remote_registry:
+    Image|endswith: '\svchost.exe'
+    User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
+  condition: selection and (remote_registry or not 1 of trusted_*)
+falsepositives:
+  - Support engineers who investigate crashes of LSASS
 level: high
 ---
 title: Local account added to the SAM registry hive
@@ -195,6 +237,7 @@ logsource:
   category: registry_set
 detection:
   selection:
+    Image|endswith: '.exe'
     TargetObject|contains: '\SAM\Domains\Account\Users\0000'
     TargetObject|endswith:
       - '\F'
@@ -202,12 +245,13 @@ detection:
   trusted_policy:
     - Image:
         - 'C:\Windows\System32\services.exe'
-        - 'C:\Windows\System32\lsass.exe'
+        - '?:\Windows\System32\lsass.exe'
         - 'C:\Windows\System32\poqexec.exe'
         - 'C:\Windows\SysWOW64\poqexec.exe'
         - 'C:\Windows\System32\omadmclient.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -267,6 +311,7 @@ detection:
         - 'C:\Windows\System32\autochk.exe'
         - 'C:\Windows\System32\chkdsk.exe'
         - 'C:\Windows\System32\chkntfs.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
@@ -276,9 +321,15 @@ detection:
     User|contains: ['\LOCAL SERVICE', '\LOKALER DIENST', '\SERVICE LOCAL', '\SERVICIO LOCAL']
   traversal:
     Details|contains: '..'
+  trusted_folder:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  script_host:
+    Image|re|i: '\\(pwsh|pythonw?|node|javaw?|winword|excel|powerpnt|sqlservr)\.exe$'
   condition: >-
-    selection and not 1 of filter_* and (remote_registry or not 1 of trusted_*) and (traversal or
-    not benign_installed)
+    selection and not 1 of filter_* and (remote_registry or script_host or not 1 of trusted_*) and
+    (traversal or not benign_installed)
 falsepositives:
   - Software setup
 level: medium

@@ -41,6 +41,10 @@
        Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
        Details: 'DWORD (0x00000002)', User: 'NT AUTHORITY\SYSTEM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Windows\servicing\TrustedInstaller.exe',
+       TargetObject: 'HKLM\System\CurrentControlSet\Control\Lsa\LmCompatibilityLevel',
+       Details: 'DWORD (0x00000002)'}
 - rule: Event log redirected or Sysmon rules replaced in the registry
   fires:
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 13, Computer: ws1.example,

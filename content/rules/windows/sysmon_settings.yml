@@ -34,6 +34,7 @@ detection:
         - 'C:\Windows\System32\drvinst.exe'
         - 'C:\Windows\System32\msiexec.exe'
         - 'C:\Windows\SysWOW64\msiexec.exe'
+    - Image: 'C:\Windows\servicing\TrustedInstaller.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
