@@ -10,6 +10,15 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\7-Zip\7z.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: '7z a logs.zip logs'}
+- rule: Archive created from a memory dump or credential database
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\7-Zip\7z.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: '7z a a.zip lsass.dmp'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\7-Zip\7z.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: '7z a logs.zip logs'}
 - rule: Archive created or extracted from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -28,6 +37,18 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\FileZilla\filezilla.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: '"C:\Program Files\FileZilla\filezilla.exe"'}
+- rule: Cloud transfer tool (rclone) renamed or run in a suspicious way
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\a\svchost.exe', OriginalFileName: rclone.exe,
+       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'svchost.exe copy C:\Data m:'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\rclone.exe', OriginalFileName: rclone.exe,
+       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'rclone.exe copy C:\Data m:'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\rclone\rclone.exe', OriginalFileName: rclone.exe,
+       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'rclone.exe sync E:\b backup:b'}
 - rule: File upload from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -77,6 +98,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\psr.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: psr.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'reg add HKLM\SOFTWARE\Policies\Microsoft\Windows\WindowsAI /v DisableAIDataAnalysis /d 1'}
 - rule: Payload smuggled in Windows service display names
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
@@ -89,6 +113,10 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell "Get-Service | select DisplayName"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell "Get-Service | select Name,DisplayName | Out-File services.txt"'}
 - rule: Fileless payload stored in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
@@ -100,24 +128,6 @@
        Image: 'C:\Windows\system32\svchost.exe',
        TargetObject: 'HKLM\System\CurrentControlSet\Control\CrashControl\DumpFile',
        Details: '%SystemRoot%\MEMORY.DMP'}
-- rule: Archive created from a memory dump or credential database
-  fires:
-    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
-       Image: 'C:\Program Files\7-Zip\7z.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
-       CommandLine: '7z a a.zip lsass.dmp'}
-  quiet:
-    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
-       Image: 'C:\Program Files\7-Zip\7z.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
-       CommandLine: '7z a logs.zip logs'}
-- rule: Cloud transfer tool (rclone) renamed or run in a suspicious way
-  fires:
-    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
-       Image: 'C:\a\svchost.exe', OriginalFileName: rclone.exe,
-       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'svchost.exe copy C:\Data m:'}
-    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
-       Image: 'C:\Users\Public\rclone.exe', OriginalFileName: rclone.exe,
-       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'rclone.exe copy C:\Data m:'}
-  quiet:
-    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
-       Image: 'C:\Tools\rclone\rclone.exe', OriginalFileName: rclone.exe,
-       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'rclone.exe sync E:\b backup:b'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Program Files\App\app.exe', TargetObject: 'HKU\S-1-5-21-1\Software\App\Columns',
+       Details: '80,80,120,60,60,60,90,90,40,40,40,100,100,75'}

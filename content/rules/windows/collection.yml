@@ -408,10 +408,9 @@ detection:
       - SetWindowsHookEx
       - GetKeyboardState
   option_recall:
-    CommandLine|contains:
-      - DisableAIDataAnalysis
-      - AllowRecallEnablement
-      - FeatureName Recall
+    CommandLine|re|i: >-
+      (?x) disableaidataanalysis.*(/d|-value)\s+0|delete\s.*disableaidataanalysis|
+      allowrecallenablement.*(/d|-value)\s+1|enable-\w+\s.*featurename[\s:]+"?recall
   condition: 1 of option_*
 falsepositives:
   - Support staff who ask users to record their steps
@@ -437,7 +436,7 @@ detection:
     CommandLine|contains: get-service
     CommandLine|re|i: >-
       (?x)
-      get-service.*displayname.*(out-file|add-content|>>|-append)|
+      get-service.*(-exp[a-z]*\s+|\)\.)displayname.*(add-content|>>|-append)|
       get-service.*frombase64string
   condition: selection
 falsepositives:
@@ -464,7 +463,7 @@ detection:
     TargetObject|endswith: '\Control\CrashControl\DumpFile'
     Image|endswith: '\wmiprvse.exe'
   option_numbers:
-    Details|re|i: '^([0-9]{1,3},){12}'
+    Details|re|i: '^([0-9]{1,3},){64}'
   condition: 1 of option_*
 falsepositives:
   - Management software that configures crash dumps

@@ -13,6 +13,24 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\procdump.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: procdump -ma w3wp.exe w3wp.dmp}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'cmd /c tasklist | findstr lsass'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Python312\python.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'python -m lsprotocol'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'cmd /c copy \\fs1\dumps\app.dmp .'}
+- rule: LSASS process looked up from the command line
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'cmd /c tasklist | findstr lsass'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'cmd /c tasklist | findstr spoolsv'}
 - rule: Process memory dump tool executed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -40,6 +58,8 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WerFault.exe',
        TargetFilename: 'C:\ProgramData\Microsoft\Windows\WER\a.dmp'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\App\app.exe', TargetFilename: 'C:\App\Coredump.dmp'}
 - rule: LSASS memory access by an unusual process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
@@ -103,6 +123,10 @@
        SourceImage: 'C:\Program Files\Agent\java.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
        GrantedAccess: '0x1410', CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4',
        SourceUser: 'NT AUTHORITY\SYSTEM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|UNKNOWN(00007FFB1C2D)'}
 - rule: LSASS memory access by an unverified tool or installer
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
@@ -114,6 +138,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
        SourceImage: 'C:\ProgramData\Amazon\amazon-ssm-agent.exe', SourceUser: 'CORP\ann'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|UNKNOWN(00007FFB1C2D)'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
@@ -144,6 +172,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Program Files\Agent\java.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
        GrantedAccess: '0x1410', CallTrace: 'UNKNOWN(000001)', SourceUser: 'EXAMPLE\ann'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\System32\dbgcore.dll+6cfb'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\Taskmgr.exe',
@@ -161,6 +193,25 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Program Files\Agent\java.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
        GrantedAccess: '0x1410', CallTrace: 'UNKNOWN(000001)', SourceUser: 'NT AUTHORITY\SYSTEM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|UNKNOWN(00007FFB1C2D)'}
+- rule: LSASS opened by a memory dump library
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Windows\System32\rundll32.exe',
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1fffff',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\System32\dbgcore.dll+6cfb'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Windows\System32\WerFault.exe',
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1fffff',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\System32\dbgcore.dll+6cfb'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|UNKNOWN(00007FFB1C2D)'}
 - rule: Dump tool WerFaultSecure started by an unexpected parent process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -215,6 +266,18 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'reg export HKLM\Software\App a.reg'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'cmd /c copy C:\App\config\default.json C:\Backup'}
+- rule: Password hive (SAM or SECURITY) saved with reg.exe
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'reg save hklm\sam C:\Temp\a'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\reg.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'reg save hklm\system C:\Support\system.hiv'}
 - rule: Credential hive or ntds.dit copy created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
@@ -241,6 +304,10 @@
        Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
        TargetFilename: 'C:\$WINDOWS.~BT\NewOS\Windows\System32\config\SAM',
        User: 'NT AUTHORITY\SYSTEM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\Git\cmd\git.exe', TargetFilename: 'C:\src\app\Security'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\explorer.exe', TargetFilename: 'C:\src\site\.well-known\security.txt'}
 - rule: Active Directory database (ntds.dit) extraction
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -253,6 +320,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ntdsutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: ntdsutil}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell Install-ADDSForest -DatabasePath C:\Windows\NTDS'}
 - rule: Ntdsutil executed
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
@@ -308,6 +379,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\klist.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: klist purge}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'WINWORD.EXE /n "C:\Reports\Detecting mimikatz.docx"'}
 - rule: 'Kerberoasting: SPN enumeration from the command line'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -317,6 +392,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\setspn.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: setspn -L srv1}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\dotnet\dotnet.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'dotnet add package System.IdentityModel.Tokens.Jwt'}
 - rule: Stored credentials listed or added with cmdkey
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -374,6 +452,9 @@
        Image: 'C:\Users\petar\AppData\Local\Google\Chrome\Application\chrome.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'chrome.exe "--user-data-dir=C:\Users\petar\AppData\Local\Google\Chrome\User Data"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'cmd /c del /q C:\Users\ann\AppData\Roaming\Microsoft\Windows\Cookies\old.txt'}
 - rule: Browser credential store copied
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
@@ -410,6 +491,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: findstr /i error app.log}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\gitleaks.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'gitleaks protect --staged'}
 - rule: Group Policy Preferences password search
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -419,6 +503,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\findstr.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'findstr /S version \\dc1.example\sysvol\*.ini'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'D:\setup.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'setup.exe /Q /SQLSVCPASSWORD=Example1'}
 - rule: Registry search for passwords
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -446,6 +533,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\certutil.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: certutil -f -importpfx a.pfx}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'cmd /c copy a:\ann.pub C:\Users\ann\.ssh\authorized_keys'}
 - rule: Wi-Fi password disclosure with netsh
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -484,6 +574,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\inetsrv\appcmd.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: appcmd.exe list site}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\inetsrv\appcmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'appcmd set apppool Shop /processModel.idleTimeout:00:00:00'}
 - rule: NTLM coercion or relay command executed
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -27,27 +27,50 @@ detection:
     CommandLine|re|i: '(minidump|#\+?-?0*24|#-?65560|#-4294967272|\s[0-9]+\s+\S+.*\s+full)'
   option_script:
     CommandLine|contains:
-      - Out-Minidump
-      - Get-Process lsas
-      - gps lsass
-      - ps lsass
-      - MiniDumpWriteDump
-      - lsass.dmp
-      - Get-ProcessMiniDump
-      - lsasspid
-      - 'Name=''lsass'''
-      - 'name="lsass"'
+      - 'Out-Minidump'
+      - 'lsass.dmp'
+      - 'Get-ProcessMiniDump'
   option_leak:
     Image|endswith: '\rdrleakdiag.exe'
-    CommandLine|contains:
-      - fullmemdmp
-      - '/snap'
+    CommandLine|contains: 'fullmemdmp'
   option_list:
-    CommandLine|re|i: '(tasklist|find(str)?)\b.*lsass|\s-m[ap]?\s+ls[a-z0-9_]*|copy\b.*\\\\\S+\.dmp'
+    CommandLine|re|i: '\s-m[ap]?\s+lsa|lsass.*minidumpwritedump|minidumpwritedump.*lsass'
   condition: 1 of option_*
 falsepositives:
   - Support staff debugging an LSASS hang
 level: high
+---
+title: LSASS process looked up from the command line
+id: d39abb10-f311-444f-98f9-6e70addcba95
+status: test
+description: >
+  A command looked for the LSASS process or called the function that dumps memory. This often
+  precedes credential dumping.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.credential-access
+  - attack.t1003.001
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  option_script:
+    CommandLine|contains:
+      - 'Get-Process lsas'
+      - 'gps lsass'
+      - 'ps lsass'
+      - 'MiniDumpWriteDump'
+      - 'lsasspid'
+      - 'Name=''lsass'''
+      - 'name="lsass"'
+  option_list:
+    CommandLine|re|i: '(tasklist|find(str)?)\b.*lsass'
+  condition: 1 of option_*
+falsepositives:
+  - Troubleshooting on domain controllers
+level: medium
 ---
 title: Process memory dump tool executed
 id: 45b14a87-dc2e-4e8e-b5eb-5fd4f4b29fef
@@ -141,7 +164,6 @@ detection:
   option_hidden:
     TargetFilename|endswith:
       - '\Andrew.dmp'
-      - '\Coredump.dmp'
       - '\PPLBlade.dmp'
       - '\debuglsass.log'
   condition: 1 of option_*
@@ -153,8 +175,8 @@ title: LSASS memory access by an unusual process
 id: db294254-4750-4a95-86ce-24042bef0ff9
 status: test
 description: >
-  A process opened LSASS with rights to read its memory, as Mimikatz does. Windows components and
-  known security products are excluded.
+  A process opened LSASS with rights to read its memory, as Mimikatz does. Windows components, known
+  security products and programs that list processes are excluded.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -238,6 +260,14 @@ detection:
     SourceImage|endswith: ['\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\node.exe']
     SourceUser|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
     GrantedAccess: ['0x410', '0x1010', '0x1410']
+  filter_listing:
+    GrantedAccess:
+      - '0x410'
+      - '0x1410'
+    SourceImage|re|i: >-
+      (?x) ^c:\\(windows\\sys(tem32|wow64)\\(windowspowershell\\v1\.0\\powershell|tasklist)|
+      program\ files\\powershell\\[^\\]+\\pwsh|
+      users\\[^\\]+\\appdata\\local\\(programs|microsoft)\\.+)\.exe$
   condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Security software that is installed outside Program Files
@@ -248,8 +278,9 @@ id: 51b7b7b5-2d11-4b4f-820b-5ab0e369a5c0
 status: test
 description: >
   A program that looks like Process Explorer, an installer or installed software could read the
-  memory of LSASS. The event does not show who signed it, and an administrator can give a credential
-  dumper any name and directory.
+  memory of LSASS. PowerShell also gets these rights when it lists processes. The event does not
+  show who signed the program, and an administrator can give a credential dumper any name and
+  directory.
 author: Watchfire
 date: 2026-12-31
 tags:
@@ -298,7 +329,15 @@ detection:
     SourceUser|contains: '\'
   system:
     SourceUser|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
-  condition: selection and (named or (installed and not system))
+  listing:
+    GrantedAccess:
+      - '0x410'
+      - '0x1410'
+    SourceImage|re|i: >-
+      (?x) ^c:\\(windows\\sys(tem32|wow64)\\(windowspowershell\\v1\.0\\powershell|tasklist)|
+      program\ files\\powershell\\[^\\]+\\pwsh|
+      users\\[^\\]+\\appdata\\local\\(programs|microsoft)\\.+)\.exe$
+  condition: (selection and listing) or (selection and (named or (installed and not system)))
 falsepositives:
   - Process viewers and installers that list the modules of every process
 level: low
@@ -379,11 +418,61 @@ detection:
     SourceImage|endswith: ['\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\node.exe']
     SourceUser|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
     GrantedAccess: ['0x410', '0x1010', '0x1410']
+  filter_listing:
+    GrantedAccess:
+      - '0x410'
+      - '0x1410'
+    SourceImage|re|i: >-
+      (?x) ^c:\\(windows\\sys(tem32|wow64)\\(windowspowershell\\v1\.0\\powershell|tasklist)|
+      program\ files\\powershell\\[^\\]+\\pwsh|
+      users\\[^\\]+\\appdata\\local\\(programs|microsoft)\\.+)\.exe$
   condition: >-
     selection and not filter_query and (script_host or not installed) and (selection_dump or not
-    (filter_cloud or filter_agent))
+    (filter_cloud or filter_agent or filter_listing))
 falsepositives:
   - Security software
+level: high
+---
+title: LSASS opened by a memory dump library
+id: d905ac01-eb43-4d55-b757-3493a840004e
+status: test
+description: >
+  A program opened LSASS through the code that writes memory dumps. The dump contains the
+  credentials of logged-on users.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.credential-access
+  - attack.t1003.001
+  - watchfire.hostile
+logsource:
+  product: windows
+  category: process_access
+detection:
+  selection:
+    TargetImage|endswith: '\lsass.exe'
+    CallTrace|contains:
+      - 'dbgcore.dll'
+      - 'dbghelp.dll'
+      - 'comsvcs.dll'
+  filter_query:
+    GrantedAccess:
+      - '0x1000'
+      - '0x1400'
+      - '0x100000'
+      - '0x101000'
+      - '0x400'
+  filter_installed:
+    - SourceImage:
+        - 'C:\Windows\System32\WerFault.exe'
+        - 'C:\Windows\System32\WerFaultSecure.exe'
+    - SourceImage|startswith:
+        - '?:\Program Files\'
+        - '?:\Program Files (x86)\'
+        - 'C:\ProgramData\Microsoft\Windows Defender\'
+  condition: selection and not 1 of filter_*
+falsepositives:
+  - A dump that a support engineer has requested
 level: high
 ---
 title: Dump tool WerFaultSecure started by an unexpected parent process
@@ -536,13 +625,40 @@ detection:
     CommandLine|re|i: >-
       (?x)
       (copy|type|esentutl|xcopy|robocopy|move|print|reg\s+load|\bcp\b|wbadmin|7z|rar|
-      tar)\b.*\\config\\(regback\\)?(sam|security|system|default)\b
+      tar)\b.*(system32\\config\\(regback\\)?(sam|security|system|default)\b|
+      \\config\\(sam|security|system)(["'\s]|$))
   option_shadow:
     CommandLine|contains: harddiskvolumeshadowcopy
     CommandLine|re|i: 'harddiskvolumeshadowcopy.*\\(sam|system|security|ntds\.dit|config)\b'
   condition: 1 of option_*
 falsepositives:
   - Manual registry backups
+level: high
+---
+title: Password hive (SAM or SECURITY) saved with reg.exe
+id: 21b1540d-71e4-4d48-a948-5cd36bd8a787
+status: test
+description: >
+  Reg.exe saved a registry hive that holds local password hashes or LSA secrets. Attackers extract
+  the credentials from the copy.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.credential-access
+  - attack.t1003.002
+  - watchfire.hostile
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  program:
+    - Image|endswith: '\reg.exe'
+    - OriginalFileName: 'reg.exe'
+  selection:
+    CommandLine|re|i: '\ssave\s+["'']?(hklm|hkey_local_machine)\\(sam|security)["'']?\s'
+  condition: program and selection
+falsepositives:
+  - Scripts that back up every hive
 level: high
 ---
 title: Credential hive or ntds.dit copy created
@@ -563,9 +679,8 @@ logsource:
 detection:
   option_hive:
     TargetFilename|re|i: >-
-      (?x)
-      \\(sam|security|system)(\.(hiv|hive|sav|save|bak|dmp|dump|reg|out|zip|txt))$|\\(sam|
-      security)$
+      (?x) \\(sam|security|system)\.(hiv|hive|sav|save|dmp|dump)$|\\sam\.(bak|reg|out|zip)$|
+      \\(config|registry|temp|public)\\(sam|security)$
   option_directory:
     TargetFilename|endswith:
       - '\ntds.dit'
@@ -600,6 +715,16 @@ detection:
   copying_tool:
     Image|endswith: ['\reg.exe', '\esentutl.exe', '\cmd.exe', '\powershell.exe', '\pwsh.exe',
       '\xcopy.exe', '\robocopy.exe']
+  option_copied:
+    TargetFilename|re|i: '\\(sam|security)$|\\(sam|security|system)\.(bak|reg|out|txt)$'
+    Image|endswith:
+      - '\reg.exe'
+      - '\esentutl.exe'
+  option_staged:
+    TargetFilename|re|i: '\\(sam|security)$'
+    Image|contains:
+      - '\Users\Public\'
+      - '\PerfLogs\'
   condition: 1 of option_* and (copying_tool or not filter_place)
 falsepositives:
   - Backups and directory migrations
@@ -630,7 +755,6 @@ detection:
   option_file:
     CommandLine|contains:
       - ntds.dit
-      - '\windows\ntds'
       - ntdsgrab
       - NTDSDumpEx
       - secretsdump
@@ -641,6 +765,9 @@ detection:
       - ADDBSidHistory
   filter_check:
     CommandLine|re|i: '^"?[a-z0-9:\\]*esentutl(\.exe)?"? +/(g|k|ml|mh) +"?[a-z0-9:\\._ ]+"?$'
+  option_directory:
+    CommandLine|contains: '\windows\ntds'
+    CommandLine|re|i: '(copy|\bcp|esentutl|\b7z|\brar|\btar|compress-archive|wbadmin)\b.*\\windows\\ntds'
   condition: 1 of option_* and not filter_check
 falsepositives:
   - Preparing installation media for a domain controller
@@ -837,6 +964,13 @@ detection:
       - '\msedge.exe'
       - '\firefox.exe'
       - '\git.exe'
+      - '\acrobat.exe'
+      - '\acrord32.exe'
+      - '\winword.exe'
+      - '\excel.exe'
+      - '\powerpnt.exe'
+      - '\notepad.exe'
+      - '\notepad++.exe'
   condition: 1 of option_* and not filter_reading
 falsepositives:
   - Authorized penetration tests
@@ -869,7 +1003,6 @@ detection:
   option_request:
     CommandLine|contains:
       - KerberosRequestorSecurityToken
-      - System.IdentityModel.Tokens
       - 'servicePrincipalName=*'
   condition: 1 of option_*
 falsepositives:
@@ -1009,6 +1142,9 @@ detection:
         - 'C:\Program Files (x86)\'
       Image|endswith: ['\chrome.exe', '\msedge.exe', '\firefox.exe', '\brave.exe',
         '\msedgewebview2.exe', '\thunderbird.exe', '\opera.exe']
+  filter_cleanup:
+    CommandLine|re|i: '^[^\s&|]+(\s+/[dsq])*\s+/c\s+"?(del|erase|rd|rmdir)\s[^&|^%]*$'
+    Image|endswith: '\cmd.exe'
   condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Profile migration to a new computer
@@ -1167,7 +1303,6 @@ detection:
   option_hunter:
     CommandLine|contains:
       - trufflehog
-      - gitleaks
       - noseyparker
       - snaffler
       - Invoke-PassFinder
@@ -1196,13 +1331,15 @@ logsource:
 detection:
   selection:
     CommandLine|contains:
-      - cpassword
       - Get-GPPPassword
       - Get-GPPAutologon
       - gpp-decrypt
       - Get-CachedGPPPassword
       - Get-DecryptedCpassword
-  condition: selection
+  attribute:
+    CommandLine|contains: 'cpassword'
+    CommandLine|re|i: '\bcpassword'
+  condition: selection or attribute
 falsepositives:
   - Administrators cleaning up old policies
 level: high
@@ -1285,8 +1422,9 @@ detection:
       - id_rsa
     CommandLine|re|i: >-
       (?x)
-      (dir\b|where\b|findstr|get-childitem|gci\b|\bls\b|copy|xcopy|robocopy).*(\.pfx|\.p12|
-      \.ppk|id_rsa|id_ed25519|\.kdbx|\.pvk|\*\.key|\*\.pem|\\\.ssh\\|\.gpg|\.jks)
+      (\bdir\b|where\b|findstr|get-childitem|gci\b|\bls\b|copy|xcopy|robocopy).*(\.pfx|\.p12|
+      \.ppk|id_rsa|id_ed25519|\.kdbx|\.pvk|\*\.key|\*\.pem|\.gpg|\.jks|
+      \\\.ssh\\(id_|\*|["'\s]|$))
   option_export:
     CommandLine|contains:
       - exportPFX
@@ -1382,14 +1520,7 @@ logsource:
 detection:
   option_pools:
     Image|endswith: '\appcmd.exe'
-    CommandLine|contains:
-      - processmodel
-      - '/text:*'
-      - '/text:password'
-      - userName
-      - ' /config'
-      - '-config'
-      - ':password'
+    CommandLine|re|i: '\slist\s+(apppools?|vdirs?)\b.*([-/]text:(\*|\S*password)|\s[-/]config)|\slist\s.*password'
   option_strings:
     Image|endswith: '\aspnet_regiis.exe'
     CommandLine|contains|all:

@@ -502,7 +502,7 @@ detection:
       - trustdmp
     CommandLine|re|i: >-
       (?x)
-      trustdmp|dcmodes|adinfo|computers_pwdnotreqd|(lockoutduration|lockoutthreshold).*|
+      trustdmp|dcmodes|\badinfo\b|computers_pwdnotreqd|-default\s.*lockout(duration|threshold)|
       objectcategory=(person|computer|group|trusteddomain|organizationalunit|subnet)|
       collectionmethod|invoke-bloodhound|get-bloodhounddata|bloodhound|sharphound|soaphound|
       adrecon|azurehound|ldapdomaindump|sharpview|-u:.*--ldap|domainpasswordspray
@@ -827,14 +827,9 @@ logsource:
 detection:
   option_center:
     CommandLine|contains:
-      - antivirusproduct
-      - get-mpcomputerstatus
-      - get-mppreference
-      - securitycenter
-    CommandLine|re|i: >-
-      (?x)
-      securitycenter2?\b.*(antivirus|antispyware|firewall)product|antivirusproduct.*get|
-      get-mpcomputerstatus|get-mppreference
+      - 'antivirusproduct'
+      - 'securitycenter'
+    CommandLine|re|i: 'securitycenter2?\b.*(antivirus|antispyware|firewall)product|antivirusproduct.*get'
   option_words:
     CommandLine|contains:
       - antivirusproduct
@@ -846,11 +841,9 @@ detection:
       (?x)
       (find(str)?(\.exe)?"?\s+.*|select-string\s.*|tasklist.*/fi.*|
       where\s+["']?name\ like.*)(virus|defender|cylance|carbon\ ?black|crowdstrike|csfalcon|
-      sentinel|sophos|symantec|mcafee|kaspersky|eset|avast|avg\b|bitdefender|trend\ ?micro|
+      sentinel|sophos|symantec|mcafee|kaspersky|\beset|avast|avg\b|bitdefender|trend\ ?micro|
       msmpeng|sysmon|385201|fireeye|cortex|malwarebytes|antivir|aurora|elastic|avira|
       ccsvchst|nortonsec|cyserver)|antivirusproduct
-  option_driver:
-    Image|endswith: '\fltmc.exe'
   filter_agents:
     - ParentImage:
         - 'C:\Windows\CCM\CcmExec.exe'
@@ -884,6 +877,42 @@ detection:
 falsepositives:
   - Security software inventory
 level: medium
+---
+title: Defender status or filter drivers queried
+id: 5d50dcba-0eca-4fb2-891e-19be8a941b21
+status: test
+description: >
+  A command read the settings of Defender or ran fltmc. Health checks and installers do this, and so
+  do attackers who look for security products.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.discovery
+  - attack.t1518.001
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  option_defender:
+    CommandLine|contains:
+      - 'Get-MpComputerStatus'
+      - 'Get-MpPreference'
+  option_driver:
+    Image|endswith: '\fltmc.exe'
+  filter_agents:
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\'
+      - 'C:\ProgramData\Microsoft\Windows Defender'
+    IntegrityLevel:
+      - 'System'
+      - 'S-1-16-16384'
+  condition: 1 of option_* and not filter_agents
+falsepositives:
+  - Compliance scripts, and batch files that test for administrator rights
+level: low
 ---
 title: 'Privilege escalation check: search for weak Windows permissions'
 id: f4fdbcd7-9fcf-4d0b-bf53-bef11cfc6e9a
@@ -934,8 +963,8 @@ detection:
     CommandLine|re|i: >-
       (?x)
       wmic.*service.*(pathname|startmode).*(findstr|auto)|findstr.*/v.*(c:\\windows\\|"""|
-      \\")|powerup|invoke-allchecks|winpeas|seatbelt|sharpup|privesccheck|watson\.exe|
-      sherlock|jaws-enum|beroot|windows-exploit-suggester
+      \\")|powerup\.ps1|invoke-allchecks|winpeas|seatbelt|sharpup|privesccheck|watson\.exe|
+      sherlock\.ps1|jaws-enum|beroot|windows-exploit-suggester
   condition: 1 of option_*
 falsepositives:
   - Permission audits
@@ -1173,14 +1202,14 @@ detection:
       - view
     CommandLine|re|i: >-
       (?x)
-      (for\s+/[lf]|\bfor\s|foreach|1\.\.25[45]|%%?i\s+in).*(ping|nslookup|test-connection|
+      (for\s+/[lf]|\bfor\s|foreach|1\.\.25[45]|%%?i\s+in).*\b(ping\b|nslookup|test-connection|
       test-netconnection|net\s+view|tcpclient)
   option_sweep:
     CommandLine|contains:
       - ping
       - tcpclient
       - test-connection
-    CommandLine|re|i: '\|\s*%\s*\{.*(ping|test-connection|tcpclient)'
+    CommandLine|re|i: '\|\s*%\s*\{.*\b(ping\b|test-connection|tcpclient)'
   condition: 1 of option_*
 falsepositives:
   - Scripts that look for unused addresses

@@ -204,8 +204,6 @@ detection:
     CommandLine|contains:
       - '/SetNotifyCmdLine'
       - '-SetNotifyCmdLine'
-      - SetNotifyFlags
-      - '/SetCustomHeaders'
       - '-NotifyCmdLine'
   condition: selection
 falsepositives:
@@ -301,7 +299,8 @@ detection:
         - bitsadmin.exe
   benign_inside:
     CommandLine|re|i: >-
-      (?x) ://(10\.|127\.|192\.168\.|172\.(1[6-9]|2[0-9]|3[01])\.|169\.254\.|\[::1|\[f[cde])
+      (?x) ://(10\.|127\.|192\.168\.|172\.(1[6-9]|2[0-9]|3[01])\.|169\.254\.|\[::1|\[f[cde]|
+      168\.63\.129\.16[:/]|100\.(6[4-9]|[7-9][0-9]|1[01][0-9]|12[0-7])\.)
   second_url:
     CommandLine|re: '://.*://|://[^/ ]*@'
   condition: selection and selection_tool and (second_url or not benign_inside)
@@ -335,8 +334,6 @@ detection:
       - cdn.discordapp.com
       - media.discordapp.net
       - transfer.sh
-      - temp.sh
-      - file.io
       - gofile.io
       - anonfiles
       - catbox.moe
@@ -351,11 +348,9 @@ detection:
       - ngrok-free.app
       - workers.dev
       - pages.dev
-      - web.app
       - storjshare
       - privatlab
       - termbin.com
-      - ix.io
       - '0x0.st'
       - dpaste
       - onrender.com
@@ -396,7 +391,9 @@ detection:
     - CommandLine|contains:
         - '--headless'
         - 'headless=new'
-  condition: selection and selection_tool
+  short_name:
+    CommandLine|re|i: '[/.\s"''](temp\.sh|file\.io|ix\.io|web\.app)([/:\s"'']|$)'
+  condition: (selection or short_name) and selection_tool
 falsepositives:
   - Developers who share files through these services
 level: medium
@@ -441,16 +438,7 @@ detection:
         - '\powershell.exe'
         - '\pwsh.exe'
         - '\cmd.exe'
-      CommandLine|contains:
-        - '.ps1'
-        - '.bat'
-        - '.vbs'
-        - '.hta'
-        - '.dll'
-        - '.exe'
-        - '.sct'
-        - IEX
-        - Invoke-Expression
+      CommandLine|re|i: '(github|gitlab|bitbucket).*\.(ps1|bat|vbs|hta|dll|exe|sct)\b|\biex\b|invoke-expression'
   official_installer:
     CommandLine|re|i: >-
       (?x)
@@ -574,7 +562,6 @@ detection:
         - '\appinstaller.exe'
         - '\msedge_proxy.exe'
         - '\regedit.exe'
-        - '\sqlcmd.exe'
       CommandLine|contains:
         - 'http:'
         - 'https:'
@@ -616,7 +603,28 @@ detection:
       - 'ofe|u|'
     Image|endswith: ['\winword.exe', '\excel.exe', '\powerpnt.exe', '\protocolhandler.exe',
       '\msohtmed.exe', '\mspub.exe', '\msaccess.exe', '\visio.exe', '\winproj.exe']
-  condition: selection and not filter_office
+  filter_own_use:
+    Image|endswith:
+      - '\msedge_proxy.exe'
+      - '\appinstaller.exe'
+      - '\squirrel.exe'
+      - '\gfxdownloadwrapper.exe'
+      - '\desktopimgdownldr.exe'
+      - '\msohtmed.exe'
+      - '\protocolhandler.exe'
+    ParentImage|contains: '\'
+  scripted:
+    ParentImage|endswith:
+      - '\cmd.exe'
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\wscript.exe'
+      - '\cscript.exe'
+      - '\mshta.exe'
+      - '\winword.exe'
+      - '\excel.exe'
+      - '\wmiprvse.exe'
+  condition: selection and not filter_office and (scripted or not filter_own_use)
 falsepositives:
   - Unlikely
 level: high
@@ -642,16 +650,8 @@ detection:
       CommandLine|contains|all:
         - '/y'
         - '/d'
-    - Image|endswith: '\findstr.exe'
-      CommandLine|contains|all:
-        - '/v'
-        - '/l'
-      CommandLine|contains: '>'
-    - CommandLine|contains|all:
-        - findstr
-        - '/v'
-        - '/l'
-        - '>'
+    - CommandLine|contains: 'findstr'
+      CommandLine|re|i: 'findstr.*[-/]v\b.*[-/]l\b.*>.*\.(exe|dll)\b'
     - Image|endswith: '\print.exe'
       CommandLine|contains: '/D:'
       CommandLine|re|i: '/d:\s*[a-z]:\\'
@@ -665,8 +665,8 @@ detection:
         - ' -A'
         - ' -f '
         - ' -b '
-    - CommandLine|contains: type
-      CommandLine|re|i: '\btype\s.*(\\\\\S+\s*>|>\s*\\\\)'
+    - CommandLine|contains: 'type'
+      CommandLine|re|i: '\btype\s.*(\\\\\S+\s*>|>\s*\\\\).*\.(exe|dll|ps1|bat|vbs)\b'
     - CommandLine|contains: findstr
       CommandLine|re|i: 'findstr.*[-/]v\b.*[-/]l\b.*\\\\'
   condition: selection
@@ -678,7 +678,7 @@ title: Finger.exe executed
 id: 43e839c1-5db8-4f8f-bcb7-307b21ed432a
 status: test
 description: >
-  The obsolete finger client was run. Malware uses it to retrieve commands from a remote server.
+  The obsolete finger client queried a remote server. Malware uses it to retrieve commands.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -692,7 +692,9 @@ detection:
   program:
     - Image|endswith: '\finger.exe'
     - OriginalFileName: finger.exe
-  condition: program
+  selection:
+    CommandLine|contains: '@'
+  condition: program and selection
 falsepositives:
   - Unlikely
 level: high
@@ -1080,7 +1082,9 @@ detection:
       - '.microsoft.com'
       - '.digicert.com'
       - '.windowsupdate.com'
-  condition: selection and not filter_local
+  filter_store:
+    Image|startswith: 'C:\Program Files\WindowsApps\Microsoft.WindowsNotepad_'
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Intranet HTML applications
 level: medium

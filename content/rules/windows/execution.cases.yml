@@ -11,6 +11,14 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
        CommandLine: 'powershell -nop -w hidden -c calc & rem printui.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\rundll32.exe',
+       ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       CommandLine: 'rundll32 C:\Windows\system32\spool\DRIVERS\x64\..\color\a.dll,Run'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\control.exe',
+       ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       CommandLine: 'control.exe C:\Users\Public\a.cpl'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
@@ -23,6 +31,18 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: cmd.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\rundll32.exe',
+       ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       CommandLine: 'rundll32 C:\Windows\system32\spool\DRIVERS\x64\3\hpmsn.dll,MonitorPrintJobStatus'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\control.exe',
+       ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\OUTLOOK.EXE',
+       CommandLine: 'control.exe /name Microsoft.IndexingOptions'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\msiexec.exe',
+       ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\OUTLOOK.EXE',
+       CommandLine: 'msiexec.exe /focmu {90160000-0011-0000-0000-0000000FF1CE} /qb'}
 - rule: Office application started a program from a user-writable directory
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -193,6 +213,14 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell -c "Get-Service | ConvertTo-Json"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell [Runtime.InteropServices.Marshal]::PtrToStringAuto($text)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell Add-Type -Name W -MemberDefinition ''[DllImport("user32.dll")] public static extern bool LockWorkStation();'''}
 - rule: Obfuscated command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -268,6 +296,10 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell -version 5.1 -c "calc"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell -Command "nginx -v 2>&1"'}
 - rule: 'ClickFix: malicious command pasted into the Run dialog'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -334,6 +366,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd.exe /c dir > C:\Temp\list.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'cmd.exe /c ipconfig > \\fs1\c$\Reports\ws1.txt'}
 - rule: 'Web shell: server process ran discovery or download commands'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -352,6 +387,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\ipconfig.exe', ParentImage: 'C:\Java\bin\java.exe',
        CommandLine: ipconfig /all}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Program Files\nodejs\node.exe',
+       CommandLine: 'powershell Get-Content a.json -Encoding utf8'}
 - rule: 'Possible web shell: web server spawned a shell'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -394,6 +433,12 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Python311\python.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'python -c "print(1)"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Python312\python.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'python -c "import socket; print(socket.gethostname())"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Python312\python.exe', ParentImage: 'C:\Python312\python.exe',
+       CommandLine: 'python -c "import setuptools; exec(compile(code, name, mode))" egg_info'}
 - rule: Inline Python, Perl, Node or similar code run on Windows
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -428,6 +473,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Program Files\nodejs\node.exe',
        CommandLine: cmd.exe /d /s /c node-gyp rebuild}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\Git\cmd\git.exe',
+       ParentImage: 'C:\actions-runner\externals\node20\bin\node.exe',
+       CommandLine: 'git.exe init C:\actions-runner\_work\app'}
 - rule: Office application dropped an executable or script
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
@@ -446,6 +495,18 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Office\Recent\a.lnk'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       TargetFilename: 'C:\Users\ann\AppData\Local\assembly\tmp\K2J4\AddIn.dll'}
+- rule: Office application cached the code of an add-in
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       TargetFilename: 'C:\Users\ann\AppData\Local\assembly\tmp\K2J4\AddIn.dll'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       TargetFilename: 'C:\Users\ann\Documents\a.docx'}
 - rule: Executable or script dropped by a LOLBin
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
@@ -464,6 +525,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        TargetFilename: 'C:\Users\ann\Downloads\a.pdf'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\WSL\wslservice.exe',
+       TargetFilename: 'C:\Users\ann\AppData\Local\Temp\5F1C\swap.vhdx'}
 - rule: PowerShell execution policy bypass
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -481,6 +545,10 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell "[IO.File]::ReadAllBytes(''a'')"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell Add-Type -Name W -MemberDefinition ''[DllImport("user32.dll")] public static extern bool LockWorkStation();'''}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',

@@ -62,6 +62,25 @@ detection:
   filter_copying: # macros that fetch their data
     Image|endswith: '\cmd.exe'
     CommandLine|re|i: '/c\s+"?(copy|xcopy)\s[^&|%^]*\.(csv|txt|xlsx?|xml|pdf)"?\s[^&|%^]*(\\|\.(csv|txt|xlsx?|xml|pdf))"?$'
+  filter_windows:
+    Image|endswith:
+      - '\rundll32.exe'
+      - '\control.exe'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\]*(rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
+      (spool\\drivers\\(x64|w32x86)\\[a-z0-9_\\]+\.dll"?,|(cryptext|shimgvw)\.dll"?,|
+      c:\\program\ files(\ \(x86\))?\\windows\ photo\ viewer\\photoviewer\.dll"?,|
+      (shell32\.dll"?,control_rundll\s+"?(c:\\windows\\system32\\)?)?\w+\.cpl[^\\/]*$)|
+      control(\.exe)?"?(\s+"?(/name\s|(c:\\windows\\system32\\)?\w+\.(cpl|dll))[^\\/]*)?$)
+  filter_installed:
+    Image|endswith:
+      - '\msiexec.exe'
+      - '\verclsid.exe'
+      - '\hh.exe'
+    CommandLine|re|i: >-
+      (?x) ^"?[a-z0-9:\\]*(msiexec(\.exe)?"?\s+/[a-z]+\s*\{[0-9a-f-]+\}[^\\:]*|
+      verclsid(\.exe)?"?\s+/s\s+/c\s+\{[0-9a-f-]+\}\s+/i\s+\{[0-9a-f-]+\}\s+/x\s+\w+|
+      hh(\.exe)?"?\s+"?c:\\program\ files(\ \(x86\))?(\\[^.\\/"][^\\/"]*)+\.chm"?)$
   condition: selection and not 1 of filter_*
 falsepositives:
   - In-house add-ins that call scripts
@@ -446,7 +465,6 @@ detection:
       - '[Reflection.Assembly]::'
       - VirtualAlloc
       - GetDelegateForFunctionPointer
-      - DllImport
       - AddSecurityPackage
       - AdjustTokenPrivileges
       - CreateRemoteThread
@@ -457,12 +475,13 @@ detection:
       - VirtualProtect
       - ImpersonateLoggedOnUser
       - MiniDumpWriteDump
-      - '[char[]]'
+      - '[char[]]('
       - '-bxor'
       - '[array]::Reverse'
       - amsiInitFailed
       - AmsiUtils
-      - Runtime.InteropServices.Marshal
+      - 'Marshal]::Copy'
+      - 'Marshal]::Write'
       - '-join [char'
       - '::GetString([Convert]'
       - Net.Sockets.TCPClient
@@ -471,10 +490,10 @@ detection:
     CommandLine|contains: 'LoadWithPartialName('
   payload:
     CommandLine|contains: [FromBase64String, GzipStream, DeflateStream, VirtualAlloc,
-      GetDelegateForFunctionPointer, DllImport, AddSecurityPackage, AdjustTokenPrivileges,
+      GetDelegateForFunctionPointer, AddSecurityPackage, AdjustTokenPrivileges,
       CreateRemoteThread, WriteProcessMemory, ReadProcessMemory, NtCreateThreadEx,
-      RtlCreateUserThread, VirtualProtect, ImpersonateLoggedOnUser, MiniDumpWriteDump, '[char[]]',
-      '-bxor', '[array]::Reverse', amsiInitFailed, AmsiUtils, Runtime.InteropServices.Marshal,
+      RtlCreateUserThread, VirtualProtect, ImpersonateLoggedOnUser, MiniDumpWriteDump, '[char[]](',
+      '-bxor', '[array]::Reverse', amsiInitFailed, AmsiUtils, 'Marshal]::Copy', 'Marshal]::Write',
       '-join [char', '::GetString([Convert]', Net.Sockets.TCPClient, 'ConvertTo-SecureString -Key',
       '::Load(', '::LoadF', '::UnsafeLoad']
   filter_agents:
@@ -687,9 +706,11 @@ logsource:
 detection:
   selection:
     CommandLine|contains:
-      - owershell
-      - wsh
-    CommandLine|re|i: '(powershell|pwsh).*\s[-/]v[a-z]{0,6}\s+["'']?2(\.0)?\b'
+      - 'owershell'
+      - 'wsh'
+    CommandLine|re|i: >-
+      (?x) (powershell|pwsh)(\.exe)?"?(\s+[-/]\w+(\s+\w+)?)*
+      \s+[-/]v[a-z]{0,6}\s+["']?2(\.0)?\b
   condition: selection
 falsepositives:
   - Legacy software
@@ -859,8 +880,8 @@ title: Impacket-style remote command execution
 id: ccf4ca4d-b0fd-4e2f-885d-8461f882db8e
 status: test
 description: >
-  A shell redirected its output to an administrative share or a temporary file, as wmiexec, smbexec
-  and atexec do. This indicates lateral movement.
+  A shell redirected its output to its own host's administrative share or to a temporary file, as
+  wmiexec, smbexec and atexec do. This indicates lateral movement.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -877,7 +898,7 @@ detection:
       - 'localhost\'
     CommandLine|re|i: 'cmd(\.exe)?"?\s+/q\s+/c.*(\\\\127\.0\.0\.1\\|\\\\localhost\\).*2>&1'
   option_share_write:
-    CommandLine|re|i: '(1?>|\^>)\s*\\\\(127\.0\.0\.1|localhost|\S+)\\(admin|c|ipc)\$\\'
+    CommandLine|re|i: '>\s*\\\\((127\.0\.0\.1|localhost)\\(admin|c|ipc)\$\\|\S+\\(admin|c|ipc)\$\\__)'
   option_task:
     CommandLine|contains: '\temp\'
     CommandLine|re|i: 'cmd(\.exe)?"?\s+/c.*>\s*(%windir%|c:\\windows)\\temp\\[a-z]{8}\.tmp\s+2>&1'
@@ -994,10 +1015,13 @@ detection:
       - '&cd&echo'
       - certutil
       - bitsadmin
-      - ' -enc'
+      - ' -enc '
+      - ' -encoded'
       - DownloadString
       - 'iwr '
-      - 'irm '
+      - ' irm '
+      - '(irm '
+      - '"irm '
   condition: 1 of option_*
 falsepositives:
   - Build servers and management software
@@ -1136,7 +1160,9 @@ detection:
     CommandLine|re|i: '\s(-c|-e|-r|-pe|eval|--eval)\s'
   selection_code:
     CommandLine|contains:
-      - socket
+      - 'socket('
+      - 'socket.create_connection'
+      - 'use Socket'
       - subprocess
       - b64decode
       - 'exec('
@@ -1157,7 +1183,13 @@ detection:
       - TCPSocket
       - 'eval('
       - http.get
-  condition: selection and selection_code
+  filter_packaging:
+    ParentImage|endswith:
+      - '\python.exe'
+      - '\pip.exe'
+    Image|endswith: '\python.exe'
+    CommandLine|contains: 'setuptools'
+  condition: selection and selection_code and not filter_packaging
 falsepositives:
   - Build tools and editors
 level: medium
@@ -1298,11 +1330,10 @@ detection:
       - bun_environment
       - trufflehog
       - noseyparker
-      - gitleaks
       - webhook.site
       - 'discord.com/api/webhooks'
       - api.telegram.org
-      - actions-runner
+      - 'actions-runner-win'
   condition: selection
 falsepositives:
   - In-house secret scanning
@@ -1363,10 +1394,50 @@ detection:
         (?x)
         \\microsoft\\office\\[0-9.]+\\webservicecache\\allusers\\
         [a-z0-9.-]+\.(microsoft|live|office)\.com$
-  condition: selection and not filter_recent
+  filter_add_ins:
+    TargetFilename|re|i: >-
+      (?x) \\appdata\\local\\(assembly\\(tmp|dl3)\\.*\.dll|
+      (microsoft\\(office\\[0-9.]+\\wef|windows\\inetcache\\ie)|packages\\[^\\]+\\ac)\\.*\.js)$
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Add-ins that unpack their components
 level: high
+---
+title: Office application cached the code of an add-in
+id: fc1e5882-7c01-48f3-9198-4bbb05400a35
+status: test
+description: >
+  An Office application wrote a library or script to an add-in cache. Add-ins load in this way, but
+  a malicious document can use the same directories.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.execution
+  - attack.t1204.002
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: file_event
+detection:
+  selection:
+    Image|endswith:
+      - '\winword.exe'
+      - '\excel.exe'
+      - '\powerpnt.exe'
+      - '\msaccess.exe'
+      - '\mspub.exe'
+      - '\visio.exe'
+      - '\eqnedt32.exe'
+      - '\acrord32.exe'
+      - '\wordpad.exe'
+      - '\onenote.exe'
+    TargetFilename|re|i: >-
+      (?x) \\appdata\\local\\(assembly\\(tmp|dl3)\\.*\.dll|
+      (microsoft\\(office\\[0-9.]+\\wef|windows\\inetcache\\ie)|packages\\[^\\]+\\ac)\\.*\.js)$
+  condition: selection
+falsepositives:
+  - Add-ins that start for the first time
+level: low
 ---
 title: Executable or script dropped by a LOLBin
 id: 6f456ab9-e330-4320-8d35-6fcedcf5c237
@@ -1481,7 +1552,13 @@ detection:
       - '\mstsc.exe'
       - '\msrdc.exe'
       - '\firefox.exe'
-  condition: selection and not filter_remote_desktop
+  filter_linux:
+    TargetFilename|endswith: '\swap.vhdx'
+    TargetFilename|contains: '\AppData\Local\Temp\'
+    Image|startswith:
+      - 'C:\Windows\System32\'
+      - 'C:\Program Files\WSL\'
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Consoles and disk images that administrators download
 level: medium
@@ -1534,8 +1611,8 @@ title: Possible obfuscation in a PowerShell command line
 id: c8aef145-b0c1-49da-908b-b389a9370803
 status: test
 description: >
-  A PowerShell command uses XOR, character codes, COM class IDs or unsigned packages. These
-  constructs are common in obfuscated malware.
+  A PowerShell command uses XOR, character codes, native functions, COM class IDs or unsigned
+  packages. These constructs are common in obfuscated malware.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -1555,6 +1632,8 @@ detection:
       - ConvertTo-SecureString
       - 'X509Enrollment.'
       - '-bxor'
+      - 'DllImport'
+      - '[char[]]'
       - '[char]0x'
       - '[char]('
       - GetTypeFromCLSID

@@ -30,6 +30,12 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bcdedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: bcdedit /enum}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\bcdedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'bcdedit /set {bootmgr} bootems yes'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\bcdedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'bcdedit /deletevalue {current} safeboot'}
 - rule: Boot configuration tampering
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -39,6 +45,12 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\bcdedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: bcdedit /enum all}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\bcdedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'bcdedit /set hypervisorlaunchtype off'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\bcdedit.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'bcdedit /set {default} integrityservices enable'}
 - rule: System Restore or backup disabled in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
@@ -82,6 +94,19 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cipher.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cipher /e C:\Private'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\diskpart.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'diskpart /s C:\Setup\extend.txt'}
+- rule: Disk formatted or partitioned from the command line
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\diskpart.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'diskpart /s C:\Setup\extend.txt'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell Get-Volume | Format-Table'}
 - rule: Bulk file deletion from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -121,6 +146,21 @@
        TargetFilename: 'C:\Users\ann\Desktop\readme.txt'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'D:\Program Files\Backup\how_to_restore.html'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\explorer.exe',
+       TargetFilename: 'C:\Users\ann\Documents\How to restore a mailbox.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\explorer.exe', TargetFilename: 'C:\Tools\driver.readme.txt'}
+- rule: Possible ransom note created on Windows
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\Desktop\how_to_restore.txt'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\HLJkNskOq.README.txt'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\explorer.exe',
+       TargetFilename: 'C:\Users\ann\Documents\How to restore a mailbox.txt'}
 - rule: BitLocker abuse from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -130,6 +170,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\manage-bde.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: manage-bde -status}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\manage-bde.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'manage-bde -on C: -RecoveryPassword'}
 - rule: Shutdown, restart or logoff from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -199,6 +242,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: a.exe -o out.txt}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\msys64\bin\gcc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'gcc -c pool.c -o pool.o'}
 - rule: Wallpaper or logon message changed from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -69,8 +69,7 @@ detection:
     CommandLine|contains: bcdedit
     CommandLine|re|i: >-
       (?x)
-      bcdedit.*(recoveryenabled\s+(no|off|0)|bootstatuspolicy\s+ignoreallfailures|
-      /deletevalue\s+\S*\s*safeboot|bootems)
+      bcdedit.*(recoveryenabled\s+(no|off|0)|bootstatuspolicy\s+ignoreallfailures)
   option_agent:
     CommandLine|contains: reagentc
     CommandLine|re|i: 'reagentc(\.exe)?"?\s+[-/]disable'
@@ -111,8 +110,8 @@ detection:
     CommandLine|re|i: >-
       (?x)
       bcdedit.*(safeboot|testsigning\s+(on|yes|1|true)|nointegritychecks\s+(on|yes|1|true)|
-      loadoptions|debug\s+(on|yes)|hypervisorlaunchtype\s+off|advancedoptions|/import|
-      /delete\b|vsmlaunchtype|integrityservices|\bbootdebug)
+      loadoptions|debug\s+(on|yes)|advancedoptions|/import|
+      /delete\b|vsmlaunchtype|integrityservices\s+disable|\bbootdebug)
   option_shell:
     CommandLine|contains:
       - bootcfg
@@ -164,7 +163,7 @@ title: Secure deletion or disk wipe on Windows
 id: d4683005-8e41-4d2b-9627-8c299cbd7b00
 status: test
 description: >
-  A command overwrote files or free space, or formatted a disk. The data cannot be recovered.
+  A command overwrote files, free space or a disk. The data cannot be recovered.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -187,18 +186,42 @@ detection:
     OriginalFileName: sdelete.exe
   option_shell:
     CommandLine|contains:
-      - clear-disk
-      - diskpart
-      - format
-      - fsutil
+      - 'clear-disk'
+      - 'format'
+      - 'fsutil'
     CommandLine|re|i: >-
-      (?x)
-      format(\.com|\.exe)?"?\s+[a-z]:.*(/p:|/y|/q)|clear-disk.*-remove(data|oem)|
-      format-volume|diskpart.*(/s|clean)|fsutil(\.exe)?"?\s+file\s+setzerodata
+      (?x) format(\.com|\.exe)?"?\s+[a-z]:.*/p:|clear-disk.*-remove(data|oem)|
+      fsutil(\.exe)?"?\s+file\s+setzerodata
   condition: 1 of option_*
 falsepositives:
   - Disk disposal
 level: medium
+---
+title: Disk formatted or partitioned from the command line
+id: a4ee78a5-0fe4-4687-bdce-1260cfd64aeb
+status: test
+description: >
+  A command formatted a volume or ran a diskpart script. Provisioning does this to new disks, and
+  wipers do it to destroy data.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.impact
+  - attack.t1485
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection:
+    CommandLine|contains:
+      - 'diskpart'
+      - 'format'
+    CommandLine|re|i: 'format(\.com|\.exe)?"?\s+[a-z]:.*(/y|/q)|format-volume|diskpart.*(/s|clean)'
+  condition: selection
+falsepositives:
+  - Provisioning and disk maintenance
+level: low
 ---
 title: Bulk file deletion from the command line
 id: ae33d31b-5b17-4e1a-b0e5-16d107b169c8
@@ -298,20 +321,17 @@ logsource:
 detection:
   selection:
     TargetFilename|contains:
-      - bmp
-      - hta
-      - htm
-      - rtf
-      - txt
+      - 'bmp'
+      - 'hta'
+      - 'htm'
+      - 'rtf'
+      - 'txt'
     TargetFilename|re|i: >-
-      (?x)
-      \\[^\\]*(how[_\ -]?to[_\ -]?(decrypt|restore|recover|back)|(decrypt|restore|
-      recover)[_\ -]?(my|your|instructions?|files?|info|me)\b|your[_\ -]?files?|
-      files[_\ -]?encrypted|ransom(ware)?[_\ -]?note|readme[_\ -]?(to[_\ -]?)?(decrypt|
-      restore|recover|for[_\ -]?decrypt|unlock)|restore[_\ -]?files|unlock[_\ -]?files|
-      help[_\ -]?(decrypt|recover|restore)|read[_\ -]?me[_\ -]?now|decrypt[_\ -]?info|
-      @please_read_me@|lockbit[^\\]*readme|[a-z0-9]+\.readme)[^\\]*\.(txt|html?|hta|rtf|
-      bmp)$
+      (?x) \\[^\\]*(how[_\ -]?to[_\ -]?(decrypt|(restore|recover|back)[_\ -]?(my|your)?[_\ -]?files)|
+      (decrypt|restore|recover|unlock)[_\ -]?(my|your)[_\ -]?(files?|data)|
+      decrypt[_\ -]?(instructions?|files?|info|me)\b|files[_\ -]?(are[_\ -]?)?encrypted|
+      ransom(ware)?[_\ -]?note|readme[_\ -]?(to|for)?[_\ -]?decrypt|help[_\ -]?decrypt|
+      @please_read_me@|lockbit[^\\]*readme)[^\\]*\.(txt|html?|hta|rtf|bmp)$
   filter_code:
     TargetFilename|contains: [':\Program Files\', ':\Program Files (x86)\', '\node_modules\',
       '\site-packages\', '\.git\']
@@ -319,6 +339,46 @@ detection:
 falsepositives:
   - Help files of backup software
 level: high
+---
+title: Possible ransom note created on Windows
+id: 00671600-6c80-48da-bd2b-1f41c79d9b3a
+status: test
+description: >
+  A file has a name that ransom notes share with ordinary instructions, such as how_to_restore.txt.
+  Ransomware may have encrypted the host.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.impact
+  - attack.t1486
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: file_event
+detection:
+  selection:
+    TargetFilename|contains:
+      - 'bmp'
+      - 'hta'
+      - 'htm'
+      - 'rtf'
+      - 'txt'
+    TargetFilename|re|i: >-
+      (?x) \\[^\\]*(how[_-]?to[_-]?(restore|recover)|(restore|recover|unlock)[_-](files?|info|
+      instructions?)|your[_-]files|readme[_-]?(to[_-]?)?(restore|recover|unlock)|
+      help[_-]?(recover|restore)|read[_-]?me[_-]?now)[^\\]*\.(txt|html?|hta|rtf|bmp)$|
+      \\[a-z0-9]{9}\.readme\.txt$
+  filter_code:
+    TargetFilename|contains:
+      - ':\Program Files\'
+      - ':\Program Files (x86)\'
+      - '\node_modules\'
+      - '\site-packages\'
+      - '\.git\'
+  condition: selection and not filter_code
+falsepositives:
+  - Documentation of backup software
+level: medium
 ---
 title: BitLocker abuse from the command line
 id: ce9adb09-5b57-4818-bf06-98a4ed896d2d
@@ -338,15 +398,14 @@ logsource:
 detection:
   option_tool:
     CommandLine|contains:
-      - enable-bitlocker
-      - manage-bde
+      - 'enable-bitlocker'
+      - 'manage-bde'
       - 'policies\microsoft\fve'
     CommandLine|re|i: >-
-      (?x)
-      manage-bde(\.exe|\.wsf)?"?\s.*-(on|protectors\s+-(add|delete).*-?(pw|password)|lock|
-      forcerecovery|changepassword)|enable-bitlocker.*-password|\b(add|sp|
-      set-itemproperty)\b.*policies\\microsoft\\fve.*(enablebdewithnotpm|useadvancedstartup|
-      recoverykeymessage)
+      (?x) manage-bde(\.exe|\.wsf)?"?(\s.*)?\s-(pw|password|lock|forcerecovery|changepassword)\b|
+      manage-bde.*-protectors\s+-delete|enable-bitlocker.*-password|
+      \b(add|sp|set-itemproperty)\b.*policies\\microsoft\\fve.*(enablebdewithnotpm|
+      useadvancedstartup|recoverykeymessage)
   option_message:
     CommandLine|contains|all:
       - manage-bde
@@ -528,7 +587,6 @@ detection:
       - 'stratum+ssl'
       - 'stratum2+tcp'
       - '--donate-level'
-      - '--cpu-priority='
       - '--algo=rx'
       - '--coin=monero'
       - '--nicehash'
@@ -540,11 +598,13 @@ detection:
       - nbminer
       - pool.minexmr
       - moneroocean
-      - '-o pool.'
       - '--randomx'
       - phoenixminer
       - lolminer
-  condition: selection
+  pool:
+    CommandLine|contains: '-o pool.'
+    CommandLine|re|i: '-o pool\.[a-z0-9.-]+:[0-9]+'
+  condition: selection or pool
 falsepositives:
   - Unlikely
 level: high

@@ -36,6 +36,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\PsExec64.exe', OriginalFileName: psexec.c,
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'PsExec64.exe \\srv'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\tool.exe', ParentImage: 'C:\Windows\explorer.exe', CommandLine: 'tool.exe',
+       OriginalFileName: 'node.exe'}
 - rule: System process name outside the system directories
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -53,6 +56,18 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Windows\System32\services.exe',
        CommandLine: svchost.exe -k netsvcs}
+- rule: Core Windows process name in a user or temporary directory
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'svchost.exe'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\svchost.exe', ParentImage: 'C:\Windows\System32\services.exe',
+       CommandLine: 'svchost.exe -k netsvcs'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\ProgramData\Docker\windowsfilter\1f\Files\Windows\System32\svchost.exe',
+       ParentImage: 'C:\Windows\System32\services.exe', CommandLine: 'svchost.exe -k netsvcs'}
 - rule: System process with an unexpected parent
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -94,6 +109,12 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\setup.1.2.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: setup.1.2.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\ann\Downloads\PortableGit.7z.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'PortableGit.7z.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\nodejs\node.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'node export.csv.js'}
 - rule: File with a double extension created
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
@@ -104,6 +125,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\explorer.exe',
        TargetFilename: 'C:\Users\ann\AppData\Roaming\Microsoft\Windows\Recent\a.pdf.lnk'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\nodejs\node.exe',
+       TargetFilename: 'C:\src\app\node_modules\table\export.pdf.js'}
 - rule: Right-to-left override in a file name
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -169,6 +193,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd.exe /c ..\..\..\node_modules\.bin\tsc'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'cmd.exe /c copy app.dll ..\..\..\dist\app.dll'}
 - rule: 'Phantom DLL hijacking: file created with the name of a missing system DLL'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,

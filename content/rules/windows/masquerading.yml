@@ -185,7 +185,6 @@ detection:
         - Code.exe
         - winexe.exe
         - jusched.exe
-        - node.exe
   filter_named:
     - Image|re|i: >-
         (?x)
@@ -305,6 +304,48 @@ detection:
   condition: selection and not 1 of filter_*
 falsepositives:
   - Examination of a Windows copy on another disk
+level: high
+---
+title: Core Windows process name in a user or temporary directory
+id: 58bab2f9-197f-4798-9f40-b311e81b6c83
+status: test
+description: >
+  A program named after a core process, such as svchost.exe or lsass.exe, ran from a user, data or
+  temporary directory. Only malware takes these names.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.defense-evasion
+  - attack.t1036.005
+  - watchfire.hostile
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection:
+    Image|endswith:
+      - '\svchost.exe'
+      - '\lsass.exe'
+      - '\csrss.exe'
+      - '\smss.exe'
+      - '\wininit.exe'
+      - '\winlogon.exe'
+      - '\spoolsv.exe'
+      - '\dwm.exe'
+      - '\dllhost.exe'
+      - '\taskhostw.exe'
+      - '\wmiprvse.exe'
+    Image|contains:
+      - ':\Users\'
+      - ':\ProgramData\'
+      - '\Temp\'
+      - ':\PerfLogs\'
+      - ':\$Recycle.Bin\'
+  filter_image:
+    Image|re|i: '\\windows\\sys(tem32|wow64)\\(wbem\\)?[^\\]+$'
+  condition: selection and not filter_image
+falsepositives:
+  - Unlikely
 level: high
 ---
 title: System process with an unexpected parent
@@ -446,7 +487,7 @@ detection:
       - scr
     Image|re|i: >-
       (?x)
-      \.(docx?|xlsx?|pptx?|pdf|rtf|txt|jpe?g|png|gif|bmp|mp[34]|avi|zip|rar|7z|html?|csv|odt|
+      \.(docx?|xlsx?|pptx?|pdf|rtf|txt|jpe?g|png|gif|bmp|mp[34]|avi|zip|rar|html?|csv|odt|
       iso|lnk)[\s_]*\.(exe|scr|com|pif|bat|cmd)$
   option_parent:
     ParentImage|re|i: >-
@@ -458,7 +499,13 @@ detection:
       (?x)
       \.(docx?|xlsx?|pptx?|pdf|rtf|txt|jpe?g|png|gif|mp[34]|zip|csv)[\s_]*\.(js|jse|vbs|vbe|
       wsf|hta|ps1|bat|cmd|lnk|cpl|scr|pif)["']?(\s|$)
-  condition: 1 of option_*
+  filter_development:
+    Image|endswith:
+      - '\node.exe'
+      - '\git.exe'
+      - '\code.exe'
+    CommandLine|re|i: '\.js["'']?(\s|$)'
+  condition: option_program or option_parent or (option_script and not filter_development)
 falsepositives:
   - Manually named files
 level: high
@@ -489,7 +536,14 @@ detection:
       - '\Recent\'
       - '\Office\Recent'
     TargetFilename|endswith: '.lnk'
-  condition: selection and not filter_recent
+  filter_library:
+    TargetFilename|endswith: '.js'
+    TargetFilename|contains:
+      - '\node_modules\'
+      - '\Extensions\'
+      - ':\Program Files\'
+      - ':\Program Files (x86)\'
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Manually named files
 level: medium
@@ -677,14 +731,14 @@ detection:
   selection:
     CommandLine|contains:
       - '\system32\'
-      - cmd
-      - conhost
-      - explorer
-      - mshta
-      - powershell
+      - 'cmd'
+      - 'conhost'
+      - 'explorer'
+      - 'mshta'
+      - 'powershell'
     CommandLine|re|i: >-
-      (?x)
-      (cmd|powershell|conhost|explorer|mshta)(\.exe)?"?\s.*([\\/]\.\.){2,}[\\/]|
+      (?x) (cmd|powershell|conhost|explorer|mshta)(\.exe)?"?\s.*([\\/]\.\.){2,}[\\/]+
+      ((windows|system32|syswow64|users|programdata)[\\/]|\w+\.exe)|
       \\system32\\[^\s"]*\\\.\.\\[^\s"]*\.exe
   # The name of the build tool must be part of the path that is traversed.
   benign_build:

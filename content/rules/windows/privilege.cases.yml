@@ -49,6 +49,24 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\mmc.exe', ParentImage: 'C:\Windows\System32\eventvwr.exe',
        CommandLine: mmc.exe eventvwr.msc}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\wusa.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'wusa.exe C:\Updates\kb1.msu /extract:C:\Updates'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\changepk.exe', ParentImage: 'C:\Windows\System32\slui.exe',
+       CommandLine: 'changepk.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\dism.exe', ParentImage: 'C:\Windows\System32\pkgmgr.exe',
+       CommandLine: 'dism.exe /online /enable-feature'}
+- rule: 'UAC bypass: hijacked settings program started a shell'
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\fodhelper.exe',
+       CommandLine: 'cmd.exe'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\mmc.exe', ParentImage: 'C:\Windows\System32\eventvwr.exe',
+       CommandLine: 'mmc.exe eventvwr.msc'}
 - rule: UAC disabled or weakened
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
@@ -89,6 +107,18 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
        TargetFilename: 'C:\$WINDOWS.~BT\NewOS\Windows \System32\version.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\Users\ann\AppData\Local\Temp\0a1b2c3d-1111-2222-3333-444455556666\DismHost.exe'}
+- rule: DISM host files written to a temporary directory
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\Users\ann\AppData\Local\Temp\0a1b2c3d-1111-2222-3333-444455556666\DismHost.exe'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\dism.exe',
+       TargetFilename: 'C:\Users\ann\AppData\Local\Temp\0a1b2c3d-1111-2222-3333-444455556666\DismHost.exe'}
 - rule: Potato or token impersonation tool
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
@@ -100,6 +130,12 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\whoami.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: whoami}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\ann\Downloads\GetSystemInfo.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'GetSystemInfo.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\ann\Downloads\VoicemeeterPotato.exe',
+       ParentImage: 'C:\Windows\explorer.exe', CommandLine: 'VoicemeeterPotato.exe'}
 - rule: Service account spawned a SYSTEM shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -151,6 +187,21 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\PsExec64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'PsExec64.exe \\srv1 ipconfig'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\gsudo\gsudo.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'gsudo winget upgrade'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\nircmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'nircmd mutesysvolume 1'}
+- rule: SYSTEM shell opened with PsExec
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\PsExec64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: PsExec64.exe -s -i cmd.exe}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\PsExec64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'PsExec64.exe \\srv1 ipconfig'}
 - rule: Print spooler spawned a shell
   fires:
     - {Channel: Security, EventID: 4688, Computer: ws1.example,
@@ -164,6 +215,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\splwow64.exe', ParentImage: 'C:\Windows\System32\spoolsv.exe',
        CommandLine: splwow64.exe 8192}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\regsvr32.exe', ParentImage: 'C:\Windows\System32\spoolsv.exe',
+       CommandLine: 'regsvr32.exe /s "C:\Windows\system32\spool\drivers\x64\3\PrintConfig.dll"'}
 - rule: Printer or driver installed from an external print server
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -212,6 +266,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'sc create a type= kernel binPath= C:\Windows\System32\drivers\a.sys'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\ann\Downloads\stinger.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'stinger.exe'}
 - rule: Device disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -241,12 +298,3 @@
        Image: 'C:\Windows\System32\reg.exe',
        TargetObject: 'HKLM\SOFTWARE\Policies\Microsoft\Windows\Installer\AlwaysInstallElevated',
        Details: 'DWORD (0x00000000)'}
-- rule: SYSTEM shell opened with PsExec
-  fires:
-    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
-       Image: 'C:\Tools\PsExec64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
-       CommandLine: PsExec64.exe -s -i cmd.exe}
-  quiet:
-    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
-       Image: 'C:\Tools\PsExec64.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
-       CommandLine: 'PsExec64.exe \\srv1 ipconfig'}

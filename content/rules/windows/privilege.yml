@@ -121,7 +121,6 @@ detection:
       - '\winsat.exe'
       - '\cliconfg.exe'
       - '\dismhost.exe'
-      - '\msconfig.exe'
       - '\pkgmgr.exe'
       - '\ieinstal.exe'
       - '\migwiz.exe'
@@ -143,14 +142,6 @@ detection:
       - '\calc.exe'
       - '\notepad.exe'
       - '\control.exe'
-  option_pair:
-    ParentImage|endswith:
-      - '\slui.exe'
-      - '\pkgmgr.exe'
-      - '\wsreset.exe'
-    Image|endswith:
-      - '\changepk.exe'
-      - '\dism.exe'
   option_player:
     Image: 'C:\Program Files\Windows Media Player\osk.exe'
   option_views:
@@ -159,7 +150,7 @@ detection:
       - '"\system32\cleanmgr.exe'
   option_unpack:
     CommandLine|contains: '/extract'
-    CommandLine|re|i: 'wusa(\.exe)?"?\s.*/extract'
+    CommandLine|re|i: 'wusa(\.exe)?"?\s.*/extract:\s*"?(c:\\windows|%windir%|%systemroot%)\\sys'
   option_com:
     ParentImage|endswith: '\dllhost.exe'
     ParentCommandLine|contains:
@@ -185,6 +176,42 @@ detection:
     - Image: 'C:\Windows\System32\control.exe'
       CommandLine|contains: 'control.exe /name'
   condition: 1 of option_* and not filter_own
+falsepositives:
+  - Unlikely
+level: high
+---
+title: 'UAC bypass: hijacked settings program started a shell'
+id: 3553527a-df21-489e-a2f5-5350b18a13c1
+status: test
+description: >
+  Fodhelper, Event Viewer or a similar auto-elevating program started a shell or script host. They
+  do so only if their registry handler has been hijacked.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.privilege-escalation
+  - attack.t1548.002
+  - watchfire.hostile
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection:
+    ParentImage|endswith:
+      - '\fodhelper.exe'
+      - '\computerdefaults.exe'
+      - '\eventvwr.exe'
+      - '\wsreset.exe'
+      - '\compmgmtlauncher.exe'
+    Image|endswith:
+      - '\cmd.exe'
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\wscript.exe'
+      - '\cscript.exe'
+      - '\mshta.exe'
+      - '\regsvr32.exe'
+  condition: selection
 falsepositives:
   - Unlikely
 level: high
@@ -253,7 +280,7 @@ detection:
     TargetFilename|re|i: >-
       (?x)
       \\appdata\\local\\temp\\(system32\\winsat\.exe|system32\\winmm\.dll|pe386|
-      [0-9a-f-]{36}\\(dismcore\.dll|dismhost\.exe)|.*\\consent\.exe\.@\ ai.*)$|
+      .*\\consent\.exe\.@\ ai.*)$|
       \\system32\\(sysprep|migwiz)\\(cryptbase|cryptsp|shcore|rpcrtremote|wdscore|
       actionqueue)\.dll$|\\consent\.exe\.local\\|\\wow64log\.dll$
   filter_setup:
@@ -277,6 +304,36 @@ falsepositives:
   - Unlikely
 level: high
 ---
+title: DISM host files written to a temporary directory
+id: 0effa327-946e-4c45-934a-0aa2f85137c6
+status: test
+description: >
+  A program other than a Windows servicing tool wrote the DISM host to a temporary directory. Every
+  program that manages Windows features does so, but replacing these files bypasses UAC.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.privilege-escalation
+  - attack.t1548.002
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: file_event
+detection:
+  selection:
+    TargetFilename|re|i: '\\appdata\\local\\temp\\[0-9a-f-]{36}\\(dismcore\.dll|dismhost\.exe)$'
+  filter_servicing:
+    Image:
+      - 'C:\Windows\System32\dism.exe'
+      - 'C:\Windows\System32\cleanmgr.exe'
+      - 'C:\Windows\System32\svchost.exe'
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\System32\mmc.exe'
+  condition: selection and not filter_servicing
+falsepositives:
+  - Scripts and agents that query or install Windows features
+level: low
+---
 title: Potato or token impersonation tool
 id: e8bac7ea-34fa-454e-bcba-139fe49255e6
 status: test
@@ -295,18 +352,26 @@ detection:
   option_name:
     Image|contains: '.exe'
     Image|re|i: >-
-      (?x)
-      \\[^\\]*(potato|printspoofer|incognito|rogueoxid|sweetpot|efspot|spoolfool|tokenvator|
-      tokenplayer|sharpimpersonation|impersonate|getsystem|runascs|remotepotato)[^\\]*\.exe$
+      (?x) \\([^\\]*((juicy|rotten|rogue|sweet|god|bad|efs|local|remote|hot|generic|sigma|dead|
+      coerced|multi|rasman|notify|dcom|lonely|ghost)[_-]?potato|printspoofer|rogueoxid|spoolfool|
+      tokenvator|tokenplayer|sharpimpersonation|runascs)[^\\]*|
+      (potato|incognito|impersonate|getsystem|sweetpot|efspot)(32|64)?)\.exe$
   option_words:
     CommandLine|contains:
-      - potato.exe
+      - 'juicypotato'
+      - 'rottenpotato'
+      - 'roguepotato'
+      - 'sweetpotato'
+      - 'godpotato'
+      - 'badpotato'
+      - 'efspotato'
       - printspoofer
       - Invoke-TokenManipulation
       - Invoke-BadPotato
       - Get-System -Technique
       - tokenvator
-      - list_tokens
+      - 'list_tokens -u'
+      - 'list_tokens -g'
       - impersonate_token
       - RunasCs
       - Invoke-RunasCs
@@ -474,11 +539,7 @@ detection:
       - '\execti.exe'
       - '\runasti.exe'
       - '\wsudo.exe'
-      - '\gsudo.exe'
       - '\exec ti.exe'
-      - '\mousejiggler.exe'
-      - '\nircmd.exe'
-      - '\nircmdc.exe'
       - '\runassystem.exe'
   option_installer:
     ParentImage|endswith: '\TrustedInstaller.exe'
@@ -500,8 +561,14 @@ detection:
       - PowerRun.exe
       - ExecTI.exe
       - wsudo.exe
-      - NirCmd.exe
       - superUser.exe
+  option_system:
+    - Image|endswith: '\gsudo.exe'
+      CommandLine|re|i: '\s(-s|--system|--ti)\b'
+    - Image|endswith:
+        - '\nircmd.exe'
+        - '\nircmdc.exe'
+      CommandLine|contains: 'runassystem'
   condition: 1 of option_*
 falsepositives:
   - Administrators repairing a host
@@ -584,6 +651,10 @@ detection:
       CommandLine|re|i: >-
         (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
         (printui\.dll"?,|spool\\drivers\\(x64|w32x86)\\[a-z0-9_\\]+\.dll)
+    - Image|endswith: '\regsvr32.exe'
+      CommandLine|re|i: >-
+        (?x) ^"?[a-z0-9:\\]*regsvr32(\.exe)?"?\s+/s\s+"?c:\\windows\\sys(tem32|wow64)\\
+        (spool\\drivers\\(x64|w32x86)\\[0-9]\\)?\w+\.dll"?$
   condition: selection and not filter_ports
 falsepositives:
   - Printer drivers that call scripts
@@ -619,7 +690,7 @@ detection:
   condition: selection and not filter_domain
 falsepositives:
   - Print servers that are addressed by their full name
-level: medium
+level: low
 ---
 title: DLL written to the printer driver directory by an unusual process
 id: 095d45be-a709-4125-9481-face40dca1a7
@@ -767,7 +838,6 @@ detection:
       - '\edrsandblast.exe'
       - '\powertool64.exe'
       - '\gdrvloader.exe'
-      - '\stinger.exe'
   option_original:
     OriginalFileName:
       - Hamakaze.exe
@@ -819,7 +889,7 @@ detection:
   condition: selection
 falsepositives:
   - Device repairs
-level: medium
+level: low
 ---
 title: Windows Installer spawned a suspicious shell command
 id: 0e0dc563-b8b9-4ed5-92da-5448822fcd79

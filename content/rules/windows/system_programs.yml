@@ -97,9 +97,8 @@ detection:
     - OriginalFileName: regsvr32.exe
   selection:
     CommandLine|re|i: >-
-      (?x)
-      scrobj|https?:|ftp:|/i:\S*\.sct|\s["']?\\\\[^\s]+|\.(jpe?g|png|gif|bmp|txt|log|dat|tmp|
-      xml|sct|pdf|html?|zip|bin)["']?(\s|$)
+      (?x) [-/]i\b.*scrobj|scrobj.*[-/]i\b|https?:|ftp:|/i:\S*\.sct|\s["']?\\\\[^\s\\]+@|
+      \.(jpe?g|png|gif|bmp|txt|log|dat|tmp|xml|sct|pdf|html?|zip|bin)["']?(\s|$)
   condition: program and selection
 falsepositives:
   - Installers that unpack DLLs under temporary names
@@ -109,8 +108,8 @@ title: Regsvr32 loaded a DLL from a user-writable directory
 id: 7bbd4eed-56a8-4fd6-b7b2-65be81ed0a27
 status: test
 description: >
-  Regsvr32 ran a DLL from a temporary, download or profile directory. Malware loaders start in this
-  way.
+  Regsvr32 ran a DLL from a share or from a temporary, download or profile directory. Malware
+  loaders start in this way.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -134,6 +133,8 @@ detection:
       - '\Perflogs\'
       - '\ProgramData\'
       - '%TEMP%'
+      - ' \\\\'
+      - ' "\\\\'
       - '%APPDATA%'
       - '\Windows\Tasks\'
   filter_known:
@@ -158,7 +159,8 @@ id: 0309a563-2f44-473f-9273-90bc3abe1adb
 status: test
 description: >
   Rundll32 called a system DLL function that runs scripts or other programs. This bypasses
-  application control.
+  application control. Functions that Windows also uses, such as those that install INF files, count
+  only with a suspicious parent or file.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -178,21 +180,11 @@ detection:
       - 'vbscript:'
       - RunHTMLApplication
       - 'mshtml,#135'
-      - LaunchINFSection
-      - RegisterOCX
       - RouteTheCall
       - ShellExec_RunDLL
-      - InstallHinfSection
-      - LaunchApplication
-      - InstallScreenSaver
-      - PrintHTML
-      - OpenURL
       - 'FileProtocolHandler file:'
       - ChangeFile
       - 'script:http'
-      - SetupInfObjectInstallAction
-      - SysPrepAppxTask
-      - ieadvpack
       - RunDll_ShellExecute
       - StartNodeRelay
       - '-sta {'
@@ -207,7 +199,36 @@ detection:
       (url\.dll,openurl\s+https?://|setupapi(\.dll)?,installhinfsection\ defaultinstall\s
       1(28|32)\ c:\\(windows\\(inf|system32\\driverstore)|program\ files(\ \(x86\))?)
       (\\[^.\\/][^\\/]*)+$)
-  condition: program and selection and not filter_drivers
+  everyday_function:
+    CommandLine|contains:
+      - 'LaunchINFSection'
+      - 'RegisterOCX'
+      - 'InstallHinfSection'
+      - 'LaunchApplication'
+      - 'InstallScreenSaver'
+      - 'PrintHTML'
+      - 'OpenURL'
+      - 'SetupInfObjectInstallAction'
+      - 'SysPrepAppxTask'
+      - 'ieadvpack'
+  scripted:
+    - ParentImage|endswith:
+        - '\cmd.exe'
+        - '\powershell.exe'
+        - '\pwsh.exe'
+        - '\wscript.exe'
+        - '\cscript.exe'
+        - '\mshta.exe'
+        - '\winword.exe'
+        - '\excel.exe'
+        - '\wmiprvse.exe'
+        - '\python.exe'
+        - '\node.exe'
+    - CommandLine|contains:
+        - '\Users\Public\'
+        - '.hta'
+        - 'file:'
+  condition: program and (selection or (everyday_function and scripted)) and not filter_drivers
 falsepositives:
   - Driver installers
 level: high
@@ -233,8 +254,8 @@ detection:
     - OriginalFileName: rundll32.exe
   option_folder:
     CommandLine|re|i: >-
-      (?x)
-      (\\users\\public\\|\\appdata\\|\\downloads\\|\\desktop\\|\\windows\\temp\\|\\perflogs\\|\\programdata\\|\\windows\\tasks\\|\\music\\|\\pictures\\|\\fonts\\|\\recycle|
+      (?x) ^[^,]*(\\users\\public\\|\\appdata\\|\\downloads\\|\\desktop\\|\\windows\\temp\\|
+      \\perflogs\\|\\programdata\\|\\windows\\tasks\\|\\music\\|\\pictures\\|\\fonts\\|\\recycle|
       %temp%|%appdata%|%public%).*[,\s](\#[0-9]|[a-z_@][a-z0-9_]+)
   option_remote:
     CommandLine|re|i: 'rundll32(\.exe)?"?\s+"?(\\\\|//)[a-z0-9_.-]+(@(ssl|[0-9]+))?[\\/]'
@@ -246,7 +267,7 @@ detection:
   option_stream:
     CommandLine|re|i: 'rundll32(\.exe)?"?\s+"?[a-z]:\\[^:"]+:[^\\]+,'
   option_driver:
-    CommandLine|re|i: '\.sys[,\s]'
+    CommandLine|re|i: '^[^,]*\.sys[,\s]'
   filter_setup:
     - Image|endswith: '\rundll32.exe'
       CommandLine|re|i: >-
@@ -343,6 +364,20 @@ detection:
     ParentImage: ['C:\Windows\System32\cmd.exe', 'C:\Windows\SysWOW64\cmd.exe',
       'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
       'C:\Windows\SysWOW64\WindowsPowerShell\v1.0\powershell.exe', 'C:\Program Files\\*\pwsh.exe']
+  filter_browser_setup:
+    Image|endswith: '\rundll32.exe'
+    ParentImage|re|i: >-
+      (?x) \\(microsoft\\edge\w*|google\\(chrome|update)|bravesoftware)\\.*
+      \\setup\.exe$
+  filter_agent:
+    Image|endswith: '\gpupdate.exe'
+    ParentImage|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+      - 'C:\Windows\CCM\'
+    IntegrityLevel:
+      - 'System'
+      - 'S-1-16-16384'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Mistakes in scripts
@@ -366,15 +401,9 @@ logsource:
 detection:
   option_msbuild:
     Image|endswith: '\msbuild.exe'
-    CommandLine|contains:
-      - '.xml'
-      - '.txt'
-      - '\AppData\Local\Temp\'
-      - '\Users\Public\'
-      - '\Windows\Temp\'
-      - '\ProgramData\'
-      - '\\\\'
-      - http
+    CommandLine|re|i: >-
+      (?x) \s"?([^\s"/@-][^\s"=]*\.(xml|txt)"?(\s|$)|\\\\|https?:|
+      [a-z]:[^\s"]*\\(appdata\\local\\temp|users\\public|windows\\temp|programdata)\\)
   option_parent:
     Image|endswith:
       - '\msbuild.exe'
@@ -397,12 +426,9 @@ detection:
       - '\wmiprvse.exe'
   option_util:
     Image|endswith: '\installutil.exe'
-    CommandLine|contains:
-      - '/logtoconsole=false'
-      - '/logfile= '
-      - '/logfile=/'
-      - '/U '
-      - http
+    CommandLine|re|i: >-
+      (?x) /logtoconsole=false|/logfile=[\s/]|\s"?https?:|
+      /u\s.*\\(appdata|users\\public|temp|programdata|downloads|perflogs)\\
   option_kind:
     Image|endswith:
       - '\regasm.exe'
@@ -432,7 +458,23 @@ detection:
         - 'C:\Program Files (x86)\'
         - 'C:\Windows\Microsoft.NET\'
       ParentImage|endswith: '\msbuild.exe'
-  condition: 1 of option_* and not filter_build
+  filter_installed:
+    Image|endswith: '\installutil.exe'
+    CommandLine|re|i: >-
+      (?x) ^\S+(\s+/[a-z=]+)*\s+
+      "c:\\program\ files(\ \(x86\))?(\\[^.\\/"][^\\/"]*)+"$
+  filter_generated:
+    Image|endswith:
+      - '\csc.exe'
+      - '\vbc.exe'
+    ParentImage|endswith:
+      - '\winword.exe'
+      - '\excel.exe'
+      - '\outlook.exe'
+      - '\rundll32.exe'
+      - '\wmiprvse.exe'
+    CommandLine|re|i: '/noconfig\s+(/fullpaths\s+)?@"[^"]+\.cmdline"$'
+  condition: 1 of option_* and not 1 of filter_*
 falsepositives:
   - Build servers that keep projects in temporary directories
 level: medium
@@ -458,18 +500,19 @@ detection:
     - OriginalFileName: msiexec.exe
   selection:
     CommandLine|re|i: >-
-      (?x)
-      https?:|ftp:|\\\\[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+\\|\s[-/](y|z)\s*["']?\S+|\.(png|jpe?g|
-      txt|dat|log)["']?(\s|$)
-  benign_logs:
-    CommandLine|re|i: '\s[-/](l\S*|log)\s+\S+\.(log|txt)["'']?(\s|$)'
+      (?x) (\s|[-/](i|package|a|p))["']?(https?:|ftp:|\\\\[0-9]+\.[0-9]+\.[0-9]+\.[0-9]+\\)|
+      \s[-/][yz]\s*["']?\S+|
+      [-/](i|package|a|p)(\s*"[^"]+|\s+[^\s"]+)\.(png|jpe?g|txt|dat|log)["']?(\s|$)
   filter_setup:
     CommandLine|re|i: >-
       (?x) ^\S+\s+[-/][yz]\s+"?c:\\(program\ files(\ \(x86\))?|windows\\installer)
       (\\[^.\\/"][^\\/"]*)+"?$
-  remote_or_dll:
-    CommandLine|re|i: '[-/](i|package|a|p)\s*"?(https?:|ftp:|\\\\[0-9.]+\\)|\s[-/][yz]'
-  condition: program and selection and not 1 of filter_* and (remote_or_dll or not benign_logs)
+  filter_registration:
+    ParentImage:
+      - 'C:\Windows\System32\msiexec.exe'
+      - 'C:\Windows\SysWOW64\msiexec.exe'
+    CommandLine|re|i: '^\S+\s+/[yz]\s+"[^"]+"$'
+  condition: program and selection and not 1 of filter_*
 falsepositives:
   - Deployment from a web server
 level: medium
@@ -508,15 +551,32 @@ detection:
       - '/f'
       - '.rsp'
       - INSTALLDRIVER
-      - configsysdsn
-      - '-a'
-      - '/a'
   option_inf:
     Image|endswith: '\infdefaultinstall.exe'
     CommandLine|contains: '.inf'
+    ParentImage|endswith:
+      - '\cmd.exe'
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\wscript.exe'
+      - '\cscript.exe'
+      - '\mshta.exe'
+      - '\winword.exe'
+      - '\excel.exe'
+      - '\wmiprvse.exe'
   option_pnp:
     Image|endswith: '\grpconv.exe'
     CommandLine|contains: '-o'
+    ParentImage|endswith:
+      - '\cmd.exe'
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\wscript.exe'
+      - '\cscript.exe'
+      - '\mshta.exe'
+      - '\winword.exe'
+      - '\excel.exe'
+      - '\wmiprvse.exe'
   filter_setup:
     ParentImage:
       - 'C:\Windows\System32\msiexec.exe'
@@ -544,12 +604,17 @@ logsource:
 detection:
   option_wmic:
     Image|endswith: '\wmic.exe'
-    CommandLine|re|i: 'format\s*:\s*["'']?\S*(https?:|\.xsl|\\|//)'
+    CommandLine|re|i: 'format\s*:\s*["'']?[^\s>]*(https?:|\.xsl|\\|//)'
   option_msxsl:
     Image|endswith: '\msxsl.exe'
   option_renamed:
     OriginalFileName: msxsl.exe
-  condition: 1 of option_*
+  filter_built_in:
+    Image|endswith: '\wmic.exe'
+    CommandLine|re|i: >-
+      (?x) ^[^:]*(:\\[^:]*)?/format:\s*"?(c:\\windows\\system32\\wbem\\([a-z-]+\\)?)
+      [a-z]+(\.xsl)?"?\s*$
+  condition: 1 of option_* and not filter_built_in
 falsepositives:
   - Reports with a custom format
 level: high
@@ -601,13 +666,7 @@ logsource:
 detection:
   option_web:
     Image|endswith: '\hh.exe'
-    CommandLine|contains:
-      - 'http:'
-      - 'https:'
-      - '\\\\'
-      - '-decompile'
-      - '\INetCache\'
-      - '\Content.Outlook\'
+    CommandLine|re|i: 'https?:|\\\\([0-9.]+\\|[^\s\\]+@)|-decompile|\\inetcache\\|\\content\.outlook\\'
   option_child:
     ParentImage|endswith: '\hh.exe'
     Image|endswith:
@@ -647,78 +706,64 @@ logsource:
 detection:
   option_forfiles:
     Image|endswith: '\forfiles.exe'
-    CommandLine|re|i: '[-/]c\s'
-    CommandLine|contains:
-      - '\System32'
-      - notepad
-      - explorer
-      - write.exe
-      - calc
-      - powershell
-      - mshta
-      - rundll32
+    CommandLine|re|i: >-
+      (?x) [-/]m\s+"?\w+\.exe.*[-/]c\s|[-/]p\s+"?c:\\windows(\\system32)?\\?"?\s.*[-/]c\s|
+      [-/]c\s.*\b(calc|powershell|mshta|rundll32)\b
   option_pcalua:
     Image|endswith: '\pcalua.exe'
     CommandLine|contains: ' -a'
   option_runner:
     Image|endswith: '\scriptrunner.exe'
     CommandLine|contains: '-appvscript'
-  option_ftp:
-    Image|endswith: '\ftp.exe'
-    CommandLine|contains:
-      - '-s:'
-      - '/s:'
   option_ssh:
     Image|endswith:
       - '\ssh.exe'
       - '\sftp.exe'
       - '\scp.exe'
-    CommandLine|contains:
-      - ' -D cmd'
-      - ' -D powershell'
-      - ' -D ..'
-      - ProxyCommand
-      - LocalCommand
-      - PermitLocalCommand
-      - KnownHostsCommand
+    CommandLine|re|i: >-
+      (?x) \s-d\s+"?(cmd|powershell|\.\.)|permitlocalcommand[=\s]+yes|
+      (proxy|local|knownhosts)command[=\s].*\b(cmd|powershell|pwsh|mshta|rundll32|msiexec|
+      [wc]script|conhost|calc)\b
   option_conhost:
     Image|endswith: '\conhost.exe'
     CommandLine|re|i: >-
       (?x)
       conhost(\.exe)?"?\s+(--headless|"?([a-z]:|\\\\[^?]|\.\.|cmd|powershell|calc|notepad))
   option_where:
-    Image|endswith:
-      - '\waitfor.exe'
-      - '\pcwrun.exe'
-      - '\wlrmdr.exe'
-      - '\setres.exe'
-      - '\customshellhost.exe'
-      - '\openconsole.exe'
-      - '\runexehelper.exe'
-      - '\workfolders.exe'
-      - '\provlaunch.exe'
-      - '\wtt.exe'
-      - '\rasautou.exe'
-      - '\register-cimprovider.exe'
-      - '\stordiag.exe'
-      - '\iediagcmd.exe'
-      - '\dxcap.exe'
-      - '\tttracer.exe'
-      - '\ttdinject.exe'
-      - '\settingsynchost.exe'
-    CommandLine|contains:
-      - ' -'
-      - ' /'
-      - '.exe'
-      - '.dll'
+    - Image|endswith:
+        - '\runexehelper.exe'
+        - '\register-cimprovider.exe'
+        - '\tttracer.exe'
+        - '\ttdinject.exe'
+        - '\dxcap.exe'
+        - '\rasautou.exe'
+      CommandLine|re|i: '\s.*\.(exe|dll)\b'
+    - Image|endswith: '\wlrmdr.exe'
+      CommandLine|re|i: '\s-u\s.*\.exe\b'
+    - Image|endswith: '\pcwrun.exe'
+      CommandLine|contains: '../'
+    - Image|endswith: '\settingsynchost.exe'
+      CommandLine|contains: '-LoadAndRunDiagScript'
+    - Image|endswith:
+        - '\setres.exe'
+        - '\customshellhost.exe'
+        - '\workfolders.exe'
+        - '\provlaunch.exe'
+        - '\stordiag.exe'
+        - '\iediagcmd.exe'
+      ParentImage|endswith:
+        - '\cmd.exe'
+        - '\powershell.exe'
+        - '\pwsh.exe'
+        - '\wscript.exe'
+        - '\cscript.exe'
+        - '\mshta.exe'
+        - '\winword.exe'
+        - '\excel.exe'
+        - '\wmiprvse.exe'
   option_explorer:
     Image|endswith: '\explorer.exe'
-    CommandLine|contains:
-      - '/root,"'
-      - '/root, '
-      - ',::{'
-      - 'shell:'
-      - '/factory,'
+    CommandLine|re|i: '/root,.*\.(exe|bat|cmd|hta|vbs|js)\b'
     ParentImage|endswith:
       - '\cmd.exe'
       - '\powershell.exe'
@@ -727,18 +772,7 @@ detection:
   filter_console:
     Image|endswith: '\conhost.exe'
     CommandLine|re|i: '^\S*conhost(\.exe)?"?( +(--[a-z]*|[0-9]+|0x[0-9a-f]+|--feature \w+))+ *$'
-  filter_ssh_tools:
-    CommandLine|contains:
-      - 'cloudflared access ssh'
-      - 'aws ssm'
-      - start-session
-      - connect.exe
-      - 'ssh -W'
-    Image|endswith:
-      - '\ssh.exe'
-      - '\scp.exe'
-      - '\sftp.exe'
-  condition: 1 of option_* and not 1 of filter_*
+  condition: 1 of option_* and not filter_console
 falsepositives:
   - Cleanup jobs and administrators' shortcuts
 level: medium
@@ -767,23 +801,17 @@ detection:
       - '\odbcconf.exe'
       - '\msdt.exe'
       - '\sdiagnhost.exe'
-      - '\forfiles.exe'
       - '\pcwrun.exe'
       - '\pcalua.exe'
       - '\ftp.exe'
       - '\xwizard.exe'
       - '\presentationhost.exe'
       - '\control.exe'
-      - '\dfsvc.exe'
       - '\atbroker.exe'
       - '\wermgr.exe'
       - '\werfault.exe'
-      - '\splwow64.exe'
       - '\verclsid.exe'
       - '\scriptrunner.exe'
-      - '\appvlp.exe'
-      - '\bginfo.exe'
-      - '\bginfo64.exe'
       - '\customshellhost.exe'
       - '\defaultpack.exe'
       - '\gup.exe'
@@ -801,7 +829,6 @@ detection:
       - '\Microsoft.NodejsTools.PressAnyKey.exe'
       - '\conhost.exe'
       - '\setup16.exe'
-      - '\installutil.exe'
       - '\regasm.exe'
       - '\certoc.exe'
       - '\calc.exe'
@@ -845,9 +872,6 @@ detection:
     - CommandLine|re|i: >-
         (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
         (del|echo)\s[^&|>]*$
-  filter_clean:
-    ParentImage|endswith: '\forfiles.exe'
-    CommandLine|re|i: '^([^ ]+ +)?/c +"?(del|echo|rd|move|copy|ren|if|erase|rmdir) [^&|]*$'
   filter_com:
     ParentImage: ['C:\Windows\System32\dllhost.exe', 'C:\Windows\SysWOW64\dllhost.exe']
     CommandLine|re|i: >-
@@ -855,17 +879,90 @@ detection:
       ^\S+(\s+[-/][a-z]+)*\s+"*
       (c:\\program\ files(\ \(x86\))?(\\[^.\\/&|;][^\\/&|;]*)+|
       (c:\\windows\\system32\\)?\w+\.(dll|cpl)"?,[^\\/&|;]*)$
+  filter_handover: # the rules for the child judge its arguments
+    - ParentImage|endswith: '\regsvr32.exe'
+      Image:
+        - 'C:\Windows\System32\regsvr32.exe'
+        - 'C:\Windows\SysWOW64\regsvr32.exe'
+    - ParentImage|endswith: '\control.exe'
+      Image|endswith: '\rundll32.exe'
+      CommandLine|contains: 'Control_RunDLL'
+    - ParentImage|endswith: '\sdiagnhost.exe'
+      Image|endswith:
+        - '\net.exe'
+        - '\schtasks.exe'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Legacy applications that are built on HTML or scripts
 level: medium
 ---
+title: Windows utility or guest agent spawned a shell
+id: 086587bd-0f74-467b-a6b4-4143145b7195
+status: test
+description: >
+  A program that runs commands for others, such as forfiles or a virtual machine agent, started a
+  shell or script host. This is its purpose, but it also hides the real caller.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.defense-evasion
+  - attack.t1202
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection:
+    ParentImage|endswith:
+      - '\forfiles.exe'
+      - '\splwow64.exe'
+      - '\appvlp.exe'
+      - '\bginfo.exe'
+      - '\bginfo64.exe'
+      - '\dfsvc.exe'
+      - '\installutil.exe'
+      - '\sdiagnhost.exe'
+      - '\sihost.exe'
+      - '\msconfig.exe'
+      - '\vmtoolsd.exe'
+      - '\userinit.exe'
+      - '\velociraptor.exe'
+    Image|endswith:
+      - '\cmd.exe'
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\wscript.exe'
+      - '\cscript.exe'
+      - '\mshta.exe'
+      - '\rundll32.exe'
+      - '\regsvr32.exe'
+      - '\certutil.exe'
+      - '\bitsadmin.exe'
+      - '\curl.exe'
+      - '\net.exe'
+      - '\whoami.exe'
+      - '\schtasks.exe'
+      - '\calc.exe'
+  filter_routine:
+    - ParentImage|endswith: '\forfiles.exe'
+      CommandLine|re|i: '^([^ ]+ +)?/c +"?(del|echo|rd|move|copy|ren|if|erase|rmdir) [^&|]*$'
+    - ParentImage: 'C:\Windows\System32\userinit.exe'
+      CommandLine|contains:
+        - '\netlogon\'
+        - '\sysvol\'
+    - ParentImage|endswith: '\vmtoolsd.exe'
+      CommandLine|re|i: '^\S+ /c "*c:\\program files\\vmware\\vmware tools\\[a-z-]+\.bat"*$'
+  condition: selection and not filter_routine
+falsepositives:
+  - Maintenance scripts, logon scripts and provisioning
+level: low
+---
 title: MSDT abuse (Follina)
 id: db767eb0-2229-46ab-aac4-74d75447b896
 status: test
 description: >
-  The Microsoft Support Diagnostic Tool was started with an answer file or an embedded command, or
-  by a document. This can run arbitrary code.
+  The Microsoft Support Diagnostic Tool was started with an embedded command, or by a document or
+  script. This can run arbitrary code.
 author: Watchfire
 date: 2026-12-22
 tags:
@@ -881,27 +978,18 @@ detection:
     - OriginalFileName: msdt.exe
   option_answers:
     CommandLine|contains:
-      - IT_BrowseForFile
-      - IT_RebrowseForFile
-      - IT_LaunchMethod
-      - '/af '
-      - '-af '
-      - '/cab'
-      - '-cab'
-      - ms-msdt
+      - 'IT_BrowseForFile'
+      - 'IT_RebrowseForFile'
       - '$('
   option_parent:
     ParentImage|endswith:
       - '\winword.exe'
       - '\excel.exe'
-      - '\outlook.exe'
-      - '\powershell.exe'
-      - '\cmd.exe'
       - '\mshta.exe'
       - '\wscript.exe'
-      - '\schtasks.exe'
-      - '\wsl.exe'
-  condition: program and 1 of option_*
+  filter_network:
+    CommandLine|re|i: '\s-path\s+"?c:\\windows\\diagnostics\\system\\networking"?\s'
+  condition: program and (option_answers or (option_parent and not filter_network))
 falsepositives:
   - Support staff who start it manually
 level: high
@@ -930,7 +1018,6 @@ detection:
       - CL_Mutexverifiers.ps1
       - CL_LoadAssembly.ps1
       - UtilityFunctions.ps1
-      - launch-vsdevshell.ps1
       - pester.bat
       - runscripthelper
       - register_app.vbs
@@ -946,9 +1033,23 @@ detection:
       - slmgr.vbs
     CommandLine|re|i: >-
       (?x)
-      (-format:\s*(pretty|text)|comspec=|/proxy.*script:|
+      (comspec=|/proxy.*script:|
       invoke\ create\ wmicimv2/win32_process)
-  condition: 1 of option_*
+  option_developer:
+    CommandLine|contains: 'launch-vsdevshell.ps1'
+    CommandLine|re|i: '-vswherepath|-vsinstallationpath\s+("[^"]*|''[^'']*|[^\s"'']*);\S'
+  option_stylesheet:
+    CommandLine|contains: 'winrm'
+    CommandLine|re|i: >-
+      (?x) ^"?(%\w+%|[a-z]:)[^\s"]*\\cscript(\.exe)?"?\s.*winrm.*
+      [-/]format:\s*"?(pretty|text)
+  filter_original:
+    Image:
+      - 'C:\Windows\System32\cscript.exe'
+      - 'C:\Windows\SysWOW64\cscript.exe'
+  condition: >-
+    option_publish or option_management or option_developer or (option_stylesheet and not
+    filter_original)
 falsepositives:
   - App-V packages
 level: high
@@ -1136,9 +1237,18 @@ detection:
         - '\cmd.exe'
         - '\powershell.exe'
         - '\wscript.exe'
-        - '\winword.exe'
     - Image|endswith: '\xwizard.exe'
-      CommandLine|contains: RunWizard
+      CommandLine|contains: 'RunWizard'
+      ParentImage|endswith:
+        - '\cmd.exe'
+        - '\powershell.exe'
+        - '\pwsh.exe'
+        - '\wscript.exe'
+        - '\cscript.exe'
+        - '\mshta.exe'
+        - '\winword.exe'
+        - '\excel.exe'
+        - '\wmiprvse.exe'
     - Image|endswith: '\certoc.exe'
       CommandLine|contains:
         - '-LoadDLL'
@@ -1166,11 +1276,7 @@ detection:
         - '\mshta.exe'
         - '\wscript.exe'
     - Image|endswith: '\winword.exe'
-      CommandLine|contains:
-        - '/l '
-        - '/l"'
-        - '-l '
-        - '.wll'
+      CommandLine|re|i: '\s[-/]l\s*"?[^"]*\.(dll|wll)\b|\.wll\b'
     - Image|endswith:
         - '\dctask64.exe'
         - '\esensor.exe'
@@ -1216,11 +1322,18 @@ detection:
         - '-script'
     - Image|endswith: '\deviceenroller.exe'
       CommandLine|contains: '/PhoneDeepLink'
-    - Image|endswith: '\lodctr.exe'
-      CommandLine|contains:
-        - '/r:'
-        - '-r:'
-        - '\Users\'
+    - Image|endswith: '\msdt.exe'
+      CommandLine|re|i: '\s[-/](af|cab)\s|ms-msdt'
+      ParentImage|endswith:
+        - '\cmd.exe'
+        - '\powershell.exe'
+        - '\pwsh.exe'
+        - '\wscript.exe'
+        - '\cscript.exe'
+        - '\mshta.exe'
+        - '\winword.exe'
+        - '\excel.exe'
+        - '\wmiprvse.exe'
     - Image|endswith:
         - '\vslsagent.exe'
         - '\vsls-agent.exe'
@@ -1245,6 +1358,106 @@ detection:
 falsepositives:
   - Support tools that use the same options
 level: medium
+---
+title: System program started in a way that can run other code
+id: b655f60f-8cb8-4ae6-9d10-9b87ececf144
+status: test
+description: >
+  A Windows program processed a script, an INF file or a similar input that can run other code.
+  Windows, installers and administrators do this every day, and attackers use it to bypass
+  application control.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.defense-evasion
+  - attack.t1218
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  option_function:
+    Image|endswith: '\rundll32.exe'
+    CommandLine|contains:
+      - 'LaunchINFSection'
+      - 'RegisterOCX'
+      - 'InstallHinfSection'
+      - 'LaunchApplication'
+      - 'InstallScreenSaver'
+      - 'PrintHTML'
+      - 'OpenURL'
+      - 'SetupInfObjectInstallAction'
+      - 'SysPrepAppxTask'
+      - 'ieadvpack'
+  option_bare:
+    Image|endswith: '\rundll32.exe'
+    CommandLine|re|i: 'rundll32(\.exe)?"?\s*$'
+    ParentImage|endswith: '\setup.exe'
+  option_input:
+    - Image|endswith: '\ftp.exe'
+      CommandLine|contains:
+        - '-s:'
+        - '/s:'
+    - Image|endswith: '\msdt.exe'
+      CommandLine|re|i: '\s[-/](af|cab)\s|ms-msdt'
+    - Image|endswith: '\infdefaultinstall.exe'
+      CommandLine|contains: '.inf'
+    - Image|endswith: '\installutil.exe'
+      CommandLine|contains: '/u '
+    - Image|endswith: '\odbcconf.exe'
+      CommandLine|contains: 'configsysdsn'
+    - Image|endswith: '\xwizard.exe'
+      CommandLine|contains: 'RunWizard'
+    - Image|endswith: '\lodctr.exe'
+      CommandLine|contains:
+        - '/r:'
+        - '-r:'
+    - Image|endswith:
+        - '\ssh.exe'
+        - '\scp.exe'
+        - '\sftp.exe'
+      CommandLine|contains:
+        - 'ProxyCommand'
+        - 'KnownHostsCommand'
+    - Image|endswith:
+        - '\msedge_proxy.exe'
+        - '\appinstaller.exe'
+        - '\squirrel.exe'
+        - '\gfxdownloadwrapper.exe'
+        - '\desktopimgdownldr.exe'
+        - '\msohtmed.exe'
+        - '\protocolhandler.exe'
+      CommandLine|re|i: '\s"?(https?|ftp):|lockscreenurl:'
+  option_compiler:
+    Image|endswith:
+      - '\csc.exe'
+      - '\vbc.exe'
+    ParentImage|endswith:
+      - '\winword.exe'
+      - '\excel.exe'
+      - '\outlook.exe'
+      - '\rundll32.exe'
+      - '\wmiprvse.exe'
+  option_scripted:
+    Image|endswith:
+      - '\waitfor.exe'
+      - '\openconsole.exe'
+      - '\pcwrun.exe'
+      - '\wlrmdr.exe'
+    ParentImage|endswith:
+      - '\cmd.exe'
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\wscript.exe'
+      - '\cscript.exe'
+      - '\mshta.exe'
+      - '\winword.exe'
+      - '\excel.exe'
+      - '\wmiprvse.exe'
+  condition: 1 of option_*
+falsepositives:
+  - Driver installation, troubleshooters and scheduled file transfers
+level: low
 ---
 title: Electron or Chromium application used to launch a program
 id: 6841071d-892a-4457-a58f-495674deb7d0
@@ -1342,9 +1555,8 @@ logsource:
 detection:
   selection:
     CommandLine|re|i: >-
-      (?x)
-      [a-z]:\\[^\s:"|<>]+\.[a-z0-9_]{2,4}:[a-z0-9_.-]+\.?(exe|dll|vbs|js|bat|cmd|ps1|hta|txt|
-      cab|sct|log)?\b|(get|set|add)-content.*-stream\s|::\$index_allocation
+      (?x) [a-z]:\\[^\s:"|<>]+\.[a-z0-9_]{2,4}:[0-9_.-]*[a-z]|
+      (get|set|add)-content.*-stream\s|::\$index_allocation
   benign_zone:
     CommandLine|endswith:
       - ':Zone.Identifier'
@@ -1381,9 +1593,17 @@ logsource:
 detection:
   selection:
     Hash|contains: 'IMPHASH='
+    TargetFilename|re|i: '\\[^\\]*:[^\\]+$'
   filter_none:
     Hash|contains: 'IMPHASH=00000000000000000000000000000000'
-  condition: selection and not filter_none
+  filter_download:
+    TargetFilename|endswith:
+      - ':Zone.Identifier'
+      - ':SmartScreen'
+    Contents|startswith:
+      - '[ZoneTransfer]'
+      - 'Anaheim'
+  condition: selection and not 1 of filter_*
 falsepositives:
   - Unlikely
 level: high
@@ -1453,6 +1673,8 @@ detection:
   filter_certificates:
     Image|endswith: '\certutil.exe'
     DestinationPort: 80
+  filter_store:
+    Image|startswith: 'C:\Program Files\WindowsApps\Microsoft.WindowsNotepad_'
   condition: selection and not 1 of filter_*
 falsepositives:
   - Builds that fetch packages

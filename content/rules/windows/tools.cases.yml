@@ -9,6 +9,13 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'powershell -c "Invoke-Command { Get-Date }"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: 'powershell Get-DomainController'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
+       ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'msedge.exe https://attack.example/PowerSploit'}
 - rule: C2 framework command line (Cobalt Strike beacon, Empire, Metasploit)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -20,6 +27,12 @@
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: powershell -NoProfile -File a.ps1}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'cmd.exe/c dir'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'cmd /q /c chcp 65001'}
 - rule: Known attack tool executed (Mimikatz, Rubeus, SharpHound)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -36,6 +49,25 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\a\app.exe', ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: app.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\PingCastle.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'PingCastle.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\ann\Downloads\Certify.Setup.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'Certify.Setup.exe', Description: 'Certify The Web Setup'}
+- rule: Security testing or password recovery tool executed
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Tools\PingCastle.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'PingCastle.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'powershell Import-Module AADInternals'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\Hydra\hydra.exe', ParentImage: 'C:\Windows\explorer.exe',
+       CommandLine: 'hydra.exe'}
 - rule: Sysinternals tool EULA accepted in the registry
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
@@ -104,6 +136,9 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
        Image: 'C:\Windows\System32\Taskmgr.exe', ImageLoaded: 'C:\Windows\System32\dbgcore.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
+       Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       ImageLoaded: 'C:\Windows\System32\dbgcore.dll'}
 - rule: 'Possible NTLM leak: app link (search-ms, ms-word) with a remote path'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -206,6 +241,13 @@
        Image: 'C:\Windows\System32\cmd.exe',
        ParentImage: 'C:\Program Files\VMware\VMware Tools\vmtoolsd.exe',
        CommandLine: 'cmd /c "C:\Program Files\VMware\VMware Tools\poweron-vm-default.bat"'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\userinit.exe',
+       CommandLine: 'cmd.exe /c usrlogon.cmd'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       ParentImage: 'C:\Program Files\VMware\VMware Tools\vmtoolsd.exe',
+       CommandLine: 'powershell -File C:\Windows\Temp\setup.ps1'}
 - rule: Dual-use administration tool executed (Process Hacker, NirCmd, Sysinternals)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -257,12 +299,12 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\lsass.exe',
        CommandLine: cmd.exe}
-    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
-       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\sihost.exe',
-       CommandLine: 'cmd.exe & rem shell32.dll,Control_RunDLL'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\services.exe', ParentImage: 'C:\Windows\System32\wininit.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\notepad.exe', ParentImage: 'C:\Windows\System32\sihost.exe',
+       CommandLine: 'notepad.exe'}
 - rule: Program in a public or temporary directory spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -383,6 +425,9 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\a.exe', TargetFilename: 'C:\Users\ann\report.zip'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\Program Files\WindowsPowerShell\Modules\Build\Invoke-Build.ps1'}
 - rule: Executable or script dropped by a script host
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
@@ -413,3 +458,15 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\Program Files\Veeam\a.exe', TargetFilename: 'D:\Backup\a.vbk'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\App\web.config.bak'}
+- rule: File with a .bak extension deleted by a shell or script
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\App\web.config.bak'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\App\a.log'}

@@ -18,7 +18,6 @@ detection:
     CommandLine|contains:
       - Invoke-AllChecks
       - Invoke-PowerShellTcp
-      - Invoke-PsExec
       - Invoke-SMBExec
       - Invoke-ReflectivePEInjection
       - Invoke-Shellcode
@@ -33,7 +32,7 @@ detection:
       - Invoke-WinPEAS
       - WinPwn
       - PowerSploit
-      - PowerView
+      - 'PowerView.ps1'
       - PowerUp.ps1
       - nishang
       - Invoke-Nightmare
@@ -42,7 +41,8 @@ detection:
       - Invoke-Certify
       - Invoke-Seatbelt
       - Invoke-ConPtyShell
-      - powercat
+      - 'powercat.ps1'
+      - 'powercat -'
       - Invoke-PowerThIEf
       - Get-Keystrokes
       - Get-GPPPassword
@@ -51,13 +51,7 @@ detection:
       - Invoke-EgressCheck
       - Invoke-MapDomainTrust
       - Find-LocalAdminAccess
-      - Get-DomainController
       - Invoke-AtomicTest
-      - Invoke-AADInt
-      - AADInternals
-      - Add-AADInt
-      - Get-AADInt
-      - DSInternals
       - Invoke-PassTheHash
       - Invoke-TheHash
       - Invoke-Obfuscation
@@ -69,7 +63,23 @@ detection:
       - Invoke-PetitPotam
       - HTTP-Backdoor
       - Invoke-Tater
-  condition: selection
+  filter_reading:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+    Image|endswith:
+      - '\chrome.exe'
+      - '\msedge.exe'
+      - '\firefox.exe'
+      - '\git.exe'
+      - '\acrobat.exe'
+      - '\acrord32.exe'
+      - '\winword.exe'
+      - '\excel.exe'
+      - '\powerpnt.exe'
+      - '\notepad.exe'
+      - '\notepad++.exe'
+  condition: selection and not filter_reading
 falsepositives:
   - Authorized penetration tests
 level: high
@@ -92,7 +102,6 @@ logsource:
 detection:
   option_shape:
     CommandLine|contains:
-      - '-noexit -command [console]::outputencoding'
       - '-noni -ep bypass $'
       - '-nop'
       - '/am51'
@@ -109,32 +118,48 @@ detection:
       (?x)
       -nop[a-z0-9_]*\s+-sta\s+-w[a-z0-9_]*\s+(1|hidden)\s+-enc|-nop\ -noni\ -w\ hidden\ -c|
       -sta\ -nop\ -window\ hidden\ -(command|enc)|
-      -noexit\ -command\ \[console\]::outputencoding|-noni\ -ep\ bypass\ \$|
-      -nop\ -exec\ bypass\ -encodedcommand|/q\ /c\ echo\ cd|/q\ /c\ chcp|
+      -noni\ -ep\ bypass\ \$|
+      -nop\ -exec\ bypass\ -encodedcommand|/q\ /c\ echo\ cd|/q\ /c\ chcp.*&.*2>&1|
       -nop\ -nol\ -sta\ -noni\ -w\ hidden|/am51\ |psinject|bypassuac\b|
-      \btype\s+\S*ntdll\.dll|ppid-?spoof|cmd(\.exe)?/[ckr]\b|
+      \btype\s+\S*ntdll\.dll|ppid-?spoof|
       rundll32(\.exe)?"?\s.*,\s*startw\b|regsvr32(\.exe)?"?\s+/s\s+/n\s+/u\s+/i:http|
       cmd\.exe\ /c\ "?powershell\.exe\ -exec\ bypass\ -noni\ -nop\ -w\ 1\ -c
   option_words:
     CommandLine|contains:
       - meterpreter
       - cobaltstrike
-      - beacon.exe
-      - beacon.dll
+      - '\beacon.exe'
+      - '\beacon.dll'
       - sliver-client
       - GruntHTTP
       - GruntStager
       - Invoke-Empire
       - koadic
-      - 'havoc-'
+      - 'havoc-client'
       - merlinAgent
       - brute-ratel
       - poshc2
       - silenttrinity
       - SharpShooter
       - '--stager '
-      - mythic_
-  condition: 1 of option_*
+      - 'mythic_payload'
+  filter_reading:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+    Image|endswith:
+      - '\chrome.exe'
+      - '\msedge.exe'
+      - '\firefox.exe'
+      - '\git.exe'
+      - '\acrobat.exe'
+      - '\acrord32.exe'
+      - '\winword.exe'
+      - '\excel.exe'
+      - '\powerpnt.exe'
+      - '\notepad.exe'
+      - '\notepad++.exe'
+  condition: 1 of option_* and not filter_reading
 falsepositives:
   - Authorized penetration tests
 level: high
@@ -163,11 +188,9 @@ detection:
       - SharpUp
       - SharpEvtMute
       - st2stager
-      - Certify
       - Seatbelt
       - SharpView
       - SharpDPAPI
-      - PsTools by
       - Akagi
       - UACMe
       - SharpLdapWhoami
@@ -192,35 +215,26 @@ detection:
       - Sharpview
   option_hole:
     Image|contains: '.exe'
-    Image|re|i: >-
-      (?x)
-      \\[^\\]*(cve-?20[0-9][0-9]|exploit|shellcode|reverse_?shell|keylog|artifact64|
-      artifact32)[^\\]*\.exe$
+    Image|re|i: '\\[^\\]*(shellcode|reverse_?shell|artifact64|artifact32)[^\\]*\.exe$'
   option_name:
     Image|contains: '.exe'
     Image|re|i: >-
-      (?x)
-      \\(sharpersist|sharpevtmute|sharpldapwhoami|trufflesnout|sysmoneop|doppelganger|
-      crassus|defendercheck|memprocfs|nimgrab|sharpwsus|powertool(64|32)?|hackbrowserdata|
-      sepremovaltool[a-z0-9_]*|invoke-[a-z0-9_]+|csexec|dinjector|goldenpac|karmasmb|
-      mimipenguin|opdump|sambapipe|smbrelayx|ticketconverter|wmipersist|gethttpstatus|
-      mssqlclient|esentutl_x|mimikatz|mimi(32|64)?|rubeus|certify|certipy|sharp(hound|up|
-      view|wmi|sploit|chisel|dpapi|gpo[a-z0-9_]*|sccm|exec|move|edr[a-z0-9_]*|ldap[a-z0-9_]*|
-      persist|wsus|kerberos[a-z0-9_]*|rdp|chrome|cloud|mapexec|spray|stay|secdump|successor)|
-      bloodhound|seatbelt|winpeas[a-z0-9_]*|lazagne|safetykatz|pypykatz|crackmapexec|cme|nxc|
-      netexec|kerbrute|krbrelay(up)?|inveigh|inveighzero|wmiexec|smbexec|psexec_[a-z0-9_]+|
-      atexec|dcomexec|secretsdump|ntlmrelayx|getuserspns|getnpusers|gettgt|getst|ticketer|
-      lookupsid|samrdump|evil-winrm|hashcat|john|hydra|medusa|responder|petitpotam|adcspwn|
-      coercer|pingcastle|purplesharp|nanodump|dumpert|handlekatz|edrsilencer|
-      edrfreeze[a-z0-9_]*|edrsandblast|backstab|edrkill[a-z0-9_]*|killav[a-z0-9_]*|
-      avkill[a-z0-9_]*|defendercontrol|dcontrol|dfcontrol|defeat-defender|wsass|xordump|
-      mirrordump|ppldump|pplfault|pplblade|hollowreaper|gmer|pchunter[a-z0-9_]*|
-      zerologon[a-z0-9_]*|nopac|snaffler|ladon|fscan|whisker|pywhisker|standin|stracciatella|
-      confuserex|donut|scarecrow|nimcrypt[a-z0-9_]*|beroot|accesschk_x|wce|gsecdump|pwdumpx?|
-      fgdump|quarkspwdump|localpotato|efspotato|uacme|akagi(32|64)?|selectmyparent|
-      createminidump|ditsnap|webbrowserpassview|mailpassview|mailpv|netpass|vncpassview|
-      bulletspassview|routerpassview|pspv|cleanwipe|grb_net)(\.exe|-gnu\.exe|64\.exe|32\.exe|
-      _x64\.exe|_x86\.exe)$
+      (?x) \\(sharpersist|sharpevtmute|sharpldapwhoami|trufflesnout|sysmoneop|defendercheck|
+      nimgrab|sharpwsus|hackbrowserdata|dinjector|goldenpac|karmasmb|mimipenguin|opdump|
+      sambapipe|smbrelayx|ticketconverter|wmipersist|esentutl_x|mimikatz|mimi(32|64)?|
+      rubeus|certipy|sharp(hound|up|view|wmi|sploit|chisel|dpapi|
+      gpo[a-z0-9_]*|sccm|exec|move|edr[a-z0-9_]*|ldap[a-z0-9_]*|persist|wsus|
+      kerberos[a-z0-9_]*|rdp|chrome|cloud|mapexec|spray|stay|secdump|successor)|seatbelt|
+      winpeas[a-z0-9_]*|lazagne|safetykatz|pypykatz|crackmapexec|nxc|netexec|kerbrute|
+      krbrelay(up)?|inveigh|inveighzero|wmiexec|smbexec|atexec|dcomexec|secretsdump|
+      ntlmrelayx|getuserspns|getnpusers|gettgt|lookupsid|samrdump|evil-winrm|petitpotam|
+      adcspwn|coercer|purplesharp|nanodump|dumpert|handlekatz|edrsilencer|
+      edrfreeze[a-z0-9_]*|edrsandblast|edrkill[a-z0-9_]*|killav[a-z0-9_]*|avkill[a-z0-9_]*|
+      defeat-defender|wsass|xordump|mirrordump|ppldump|pplfault|pplblade|hollowreaper|
+      zerologon[a-z0-9_]*|nopac|snaffler|ladon|fscan|pywhisker|stracciatella|
+      nimcrypt[a-z0-9_]*|beroot|accesschk_x|gsecdump|pwdumpx?|fgdump|quarkspwdump|
+      localpotato|efspotato|uacme|akagi(32|64)?|selectmyparent|grb_net)
+      (-gnu|64|32|_x64|_x86)?\.exe$
   option_original:
     OriginalFileName:
       - mimikatz.exe
@@ -243,7 +257,6 @@ detection:
       - Whisker.exe
       - WSASS.exe
       - GRB_NET.exe
-      - WebBrowserPassView.exe
       - SharpGPOAbuse.exe
       - Backstab.exe
   filter_names:
@@ -254,6 +267,58 @@ detection:
 falsepositives:
   - Authorized penetration tests
   - Administrators who use these tools
+level: high
+---
+title: Security testing or password recovery tool executed
+id: dcc8db54-9823-49f9-90b0-08ed4153f112
+status: test
+description: >
+  A program or PowerShell module has the name of an audit, removal or password recovery tool, or a
+  name that suggests an exploit. Attackers and administrators use the same tools.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.execution
+  - attack.t1204.002
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  option_name:
+    Image|contains: '.exe'
+    Image|re|i: >-
+      (?x) \\(doppelganger|crassus|memprocfs|powertool(64|32)?|sepremovaltool[a-z0-9_]*|
+      invoke-[a-z0-9_]+|csexec|gethttpstatus|mssqlclient|certify|bloodhound|cme|hashcat|
+      john|hydra|medusa|responder|pingcastle|defendercontrol|dcontrol|dfcontrol|gmer|
+      pchunter[a-z0-9_]*|whisker|standin|confuserex|donut|scarecrow|backstab|wce|getst|
+      ticketer|ditsnap|createminidump|webbrowserpassview|mailpassview|mailpv|netpass|
+      vncpassview|bulletspassview|routerpassview|pspv|cleanwipe|psexec_[a-z0-9_]+)
+      (-gnu|64|32|_x64|_x86)?\.exe$
+  option_hole:
+    Image|contains: '.exe'
+    Image|re|i: '\\[^\\]*(cve-?20[0-9][0-9]|exploit|keylog)[^\\]*\.exe$'
+  original:
+    OriginalFileName: 'WebBrowserPassView.exe'
+  module:
+    CommandLine|contains:
+      - 'Invoke-PsExec'
+      - 'Invoke-AADInt'
+      - 'AADInternals'
+      - 'Add-AADInt'
+      - 'Get-AADInt'
+      - 'DSInternals'
+    Image|endswith:
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\cmd.exe'
+  filter_names:
+    Image|startswith:
+      - 'C:\Program Files\'
+      - 'C:\Program Files (x86)\'
+  condition: original or module or (1 of option_* and not filter_names)
+falsepositives:
+  - Security audits, and unrelated programs with the same name
 level: high
 ---
 title: Sysinternals tool EULA accepted in the registry
@@ -521,8 +586,6 @@ detection:
       - '\wscript.exe'
       - '\cscript.exe'
       - '\notepad.exe'
-      - '\excel.exe'
-      - '\winword.exe'
       - '\certutil.exe'
   option_secret:
     ImageLoaded|endswith:
@@ -822,12 +885,11 @@ detection:
   option_tools:
     ParentImage|endswith:
       - '\keyscrambler.exe'
-      - '\vmtoolsd.exe'
       - '\googleupdate.exe'
-      - '\wermgr.exe'
-      - '\userinit.exe'
       - '\baaupdate.exe'
-      - '\velociraptor.exe'
+      - '\logonui.exe'
+      - '\wlanext.exe'
+      - '\dashost.exe'
       - '\onedrivestandaloneupdater.exe'
     Image|endswith:
       - '\cmd.exe'
@@ -843,10 +905,6 @@ detection:
         (?x) ^[^\s&|]+(\s+/[dsq])*\s+/c\s+"*
         c:\\program\ files(\ \(x86\))?(\\[^.\\/"&|][^\\/"&|]*)+\.(exe|bat|cmd)
         ("\s+[-/]*[a-z]+)?"*$
-    - ParentImage: 'C:\Windows\System32\userinit.exe'
-      CommandLine|contains:
-        - '\netlogon\'
-        - '\sysvol\'
   condition: 1 of option_* and not filter_known
 falsepositives:
   - Logon scripts
@@ -975,15 +1033,11 @@ detection:
       - '\lsm.exe'
       - '\dwm.exe'
       - '\fontdrvhost.exe'
-      - '\logonui.exe'
       - '\searchindexer.exe'
       - '\audiodg.exe'
       - '\ctfmon.exe'
-      - '\sihost.exe'
       - '\werfaultsecure.exe'
       - '\smartscreen.exe'
-      - '\wlanext.exe'
-      - '\dashost.exe'
     Image|endswith:
       - '\cmd.exe'
       - '\powershell.exe'
@@ -996,13 +1050,7 @@ detection:
       - '\net.exe'
       - '\calc.exe'
       - '\notepad.exe'
-  filter_settings:
-    ParentImage: 'C:\Windows\System32\sihost.exe'
-    Image|endswith: '\rundll32.exe'
-    CommandLine|re|i: >-
-      (?x) ^"?[a-z0-9:\\]*rundll32(\.exe)?"?\s+"?(c:\\windows\\system32\\)?
-      shell32\.dll"?,control_rundll\s+"?(c:\\windows\\system32\\)?[a-z0-9]+\.cpl[^\\/]*$
-  condition: selection and not filter_settings
+  condition: selection
 falsepositives:
   - Unlikely
 level: high
@@ -1296,8 +1344,10 @@ detection:
       ps1)|mimilsa\.log|mimidrv\.sys|mimilib\.dll|kiwissp\.log|hive_(sam|system|
       security)[^\\]*|sam-[0-9]{4}-[0-9][0-9]-[0-9][0-9]|sam-haxx|sam\.save|
       dcerpc_?[a-z0-9_]*\.log|quarks-pw[^\\]*|lsremora[0-9]*\.dll|wceaux\.dll|
-      hijackable[^\\]*|powerview\.ps1|powerup\.ps1|invoke-[a-z0-9_]+\.ps1|sharphound\.(ps1|
-      exe)|winpwn\.ps1|adrecon\.ps1|get-(gpppassword|keystrokes|vaultcredential|
+      hijackable[^\\]*|powerview\.ps1|powerup\.ps1|sharphound\.(ps1|exe)|
+      invoke-(mimi|kerberoast|shellcode|reflective|dllinj|tokenmanip|ninjacopy|dcsync|smbexec|
+      wmiexec|thehash|powershelltcp|powerdump|obfuscation|nightmare|rubeus)[a-z0-9_]*\.ps1|
+      winpwn\.ps1|adrecon\.ps1|get-(gpppassword|keystrokes|vaultcredential|
       timedscreenshot)\.ps1|mimikatz[^\\]*|rubeus[^\\]*|cve-?20[0-9][0-9]-[0-9]+[^\\]*\.(exe|
       ps1|dll|py)|[^\\]*potato[^\\]*\.exe|seatbelt\.exe|winpeas[^\\]*|lazagne[^\\]*|
       crackmapexec[^\\]*|chisel[^\\]*\.exe|edrsandblast[^\\]*|pwndrop[^\\]*|
@@ -1460,7 +1510,6 @@ detection:
       - '.vhd'
       - '.vhdx'
       - '.bac'
-      - '.bak'
       - '.wbcat'
       - '.bkf'
       - '.vbk'
@@ -1480,3 +1529,34 @@ detection:
 falsepositives:
   - Jobs that delete old backups
 level: medium
+---
+title: File with a .bak extension deleted by a shell or script
+id: c31b0596-5537-4d3a-9026-43695e85cd78
+status: test
+description: >
+  A shell or script deleted a .bak file. Maintenance scripts remove old copies in this way, and
+  ransomware removes database backups.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.impact
+  - attack.t1490
+  - watchfire.dual-use
+logsource:
+  product: windows
+  category: file_delete
+detection:
+  selection:
+    TargetFilename|endswith: '.bak'
+    Image|endswith:
+      - '\cmd.exe'
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\wscript.exe'
+      - '\wt.exe'
+      - '\rundll32.exe'
+      - '\mshta.exe'
+  condition: selection
+falsepositives:
+  - Backup rotation and installers
+level: low
