@@ -192,11 +192,11 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let (mut request, only_shipped) = prepare(&arguments)?;
     let timeline = arguments.timeline.as_deref().map(|path| add_timeline(path, &mut request));
     let timeline = timeline.transpose()?;
-    // An outline lists the distinct steps of a finding. Only the HTML report needs them.
-    let outlines = Arc::new(Outlines::default());
-    if arguments.report.is_some() {
-        request.observers.push(outlines.clone());
-    }
+    let has_pictures = arguments.report.is_some();
+    let outlines =
+        if has_pictures { Outlines::of_all_findings() } else { Outlines::of_activities() };
+    let outlines = Arc::new(outlines);
+    request.observers.push(outlines.clone());
 
     let total: Option<u64> = request.inputs.iter().map(|input| input.size).sum();
     let bar = match total.filter(|_| !follow) {

@@ -3,7 +3,7 @@
 use crate::backend::BackendArgs;
 use crate::exit;
 use crate::prompt::{Output, print, print_json, print_styled, stdout_style};
-use admin::{Gathered, IncidentEvidence};
+use admin::Gathered;
 use anyhow::{Result, bail};
 use clap::Args;
 use models::calibration::Budget;
@@ -67,9 +67,7 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
 
     let incident = findings.incident_of(record.id).await?;
     if args.output == Output::Json {
-        let incident = incident.map(|IncidentEvidence { incident, examples }| {
-            with_timeline_json(&incident, &examples)
-        });
+        let incident = incident.as_ref().map(with_timeline_json);
         let view = FindingView::from(&record);
         let example = |explained: &ExplainedVerdict| {
             let verdict = StoredVerdict::from(&explained.example);
@@ -86,10 +84,10 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
         // Skip an incident that consists only of the finding shown above, unless its title has
         // the peak rate of a flood.
         let is_flood = record.to_finding().is_denial_of_service();
-        if let Some(IncidentEvidence { incident, examples }) =
+        if let Some(evidence) =
             incident.filter(|found| found.incident.findings.len() > 1 || is_flood)
         {
-            let timeline = with_timeline(&incident, &examples, &stdout_style());
+            let timeline = with_timeline(&evidence, &stdout_style());
             print_styled(&format!("\nPart of this incident:\n{timeline}"))?;
         }
     }

@@ -428,7 +428,7 @@ fn describe_state(incident: &IncidentRecord) -> String {
 
 async fn show(args: &IncidentArgs) -> Result<()> {
     let (source, _) = args.common.open().await?;
-    let mut incident = source.incident(args.id).await?;
+    let incident = source.incident(args.id).await?;
     let history = source.incident_history(incident.id).await?;
     if args.common.output == Output::Json {
         let mut value = incident_record_json(&incident);
@@ -436,8 +436,8 @@ async fn show(args: &IncidentArgs) -> Result<()> {
         return print_json(&value);
     }
 
-    let examples = source.add_evidence(&mut incident.summary).await?;
-    let timeline = with_timeline(&incident.summary, &examples, &stdout_style());
+    let evidence = source.with_evidence(incident.summary.clone()).await?;
+    let timeline = with_timeline(&evidence, &stdout_style());
     let history = history_lines(&history).join("\n");
     print_styled(&format!("{timeline}\n{}\n{history}\n", field_lines(&incident)))
 }

@@ -16,7 +16,7 @@ const LAYERS: &[&[&str]] = &[
     &["unpacking", "fitting", "budgets"],
     &["enrichment", "erasure", "formatting", "identity"],
     &["traffic", "flow-control", "indicators", "coordination", "forecast", "response"],
-    &["parsers", "vault", "models"],
+    &["parsers", "vault", "models", "activities"],
     &["features"],
     &["rules"],
     // A test of the detection pipeline groups its findings into incidents.
@@ -57,7 +57,8 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
 ];
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 23] = [
+const ENGINE: [&str; 24] = [
+    "activities",
     "built-in",
     "models",
     "features",
@@ -180,7 +181,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         &["coordination", "search", "domain", "parsers", "indicators", "response", "rules"],
         "JSON records and lists in, fields of rules, playbooks, flags",
     ),
-    ("base64", &["response", "rules"], "commands that playbooks hold in it, values of rules"),
+    ("base64", &["activities", "response", "rules"], "encoded commands, and values of rules"),
     ("csv", &["indicators", "enrichment"], "quoted cells of tables"),
     ("maxminddb", &["enrichment"], "GeoIP databases, read from bytes"),
     (

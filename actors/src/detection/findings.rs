@@ -52,11 +52,12 @@ pub enum FindingsMessage {
     Barrier { sequence: u64, barrier: Barrier },
     /// The shards match these rules from this sequence number on.
     Rules { from: u64, rules: Arc<RuleSet> },
-    /// Requests the changed windows and taints, once all batches before this number are settled.
+    /// Requests the changed windows, taints and activities, once all batches before this number
+    /// are settled.
     TakeChanges { end: u64, reply: oneshot::Sender<Vec<StateEntry>> },
-    /// Restores the windows and taints that another process checkpointed.
+    /// Restores the windows, taints and activities that another process checkpointed.
     Restore(Vec<StateEntry>),
-    /// Resets the windows and baselines of erased subjects.
+    /// Drops the windows, baselines and remembered steps of erased subjects.
     Forget(Arc<erasure::Erasures>),
     /// The input ends before this batch number. Writes the last record and replies.
     Finish { end: u64, reply: oneshot::Sender<RunOutcome> },
@@ -190,16 +191,31 @@ impl FindingsState {
         while let Some((_, reply)) = self.captures.pop_front_if(|(end, _)| *end <= self.next) {
             let mut entries = self.windows.monitor.take_changed();
             entries.extend(self.processor.aggregator.taints.take_changed(now));
+            entries.extend(self.processor.take_changed_activities());
             // The caller may have stopped waiting.
             let _gone = reply.send(entries);
         }
     }
 
-    fn restore(&mut self, mut entries: Vec<StateEntry>, now: Timestamp) {
+    /// Restores checkpointed state, and returns the number of activities that were unreadable.
+    fn restore(&mut self, mut entries: Vec<StateEntry>, now: Timestamp) -> u64 {
         for taint in entries.extract_if(.., |entry| entry.kind == StateKind::Taint as u8) {
             self.processor.aggregator.taints.restore(&taint, now);
         }
+
+        let activity_kinds = [StateKind::Activity as u8, StateKind::Routine as u8];
+        let mut unreadable = 0;
+        for entry in entries.extract_if(.., |entry| activity_kinds.contains(&entry.kind)) {
+            unreadable += u64::from(self.processor.restore_activity(entry).is_err());
+        }
+
         self.windows.restore(&entries);
+        unreadable
+    }
+
+    fn forget(&mut self, erasures: &erasure::Erasures) {
+        self.windows.forget(erasures);
+        self.processor.activities.forget(|step| erasures.covers(step.texts(), step.time));
     }
 
     fn record_latency(&mut self, latency: Duration) {
@@ -262,6 +278,7 @@ impl FindingsActor {
             (Loss::CorrelationEvicted, now.correlation_groups - before.correlation_groups),
             (Loss::CorrelationTruncated, now.correlation_entries - before.correlation_entries),
             (Loss::WindowReset, now.correlation_resets - before.correlation_resets),
+            (Loss::ActivityEvicted, now.activities - before.activities),
             (Loss::BatchAbandoned, now.batches - before.batches),
         ] {
             self.losses.record(kind, count);
@@ -338,7 +355,7 @@ impl FindingsActor {
         state.watermark = state.watermark.max(latest);
 
         state.add_to_record(&mut settled);
-        self.observer.on_matches(&settled.all_matches);
+        self.observer.on_matches(&settled.observed_matches);
         self.count_losses(state);
         self.learn(state, sequence, settled.training_rows);
         if let Some(barrier) = state.barriers.remove(&state.next) {
@@ -463,7 +480,7 @@ impl Actor for FindingsActor {
             VerdictProcessor::new(&self.rules.current(), self.budget, 0, self.sources.clone());
         processor.restore(self.resumed.clone());
         processor.selects_training_rows = self.learner.is_some();
-        processor.wanted_matches.all = self.observer.wants_matches();
+        processor.wanted_matches.observed = self.observer.wanted_matches();
         processor.wanted_matches.stored = self.recorder.stores_matches();
 
         Ok(FindingsState {
@@ -517,8 +534,11 @@ impl Actor for FindingsActor {
                 state.captures.push_back((end, reply));
                 state.answer_captures(self.clock.wall());
             }
-            FindingsMessage::Restore(entries) => state.restore(entries, self.clock.wall()),
-            FindingsMessage::Forget(erasures) => state.windows.forget(&erasures),
+            FindingsMessage::Restore(entries) => {
+                let unreadable = state.restore(entries, self.clock.wall());
+                self.losses.record(Loss::EntityStateUnreadable, unreadable);
+            }
+            FindingsMessage::Forget(erasures) => state.forget(&erasures),
             FindingsMessage::Finish { end, reply } => state.finish = Some((end, reply)),
         }
 

@@ -3,6 +3,7 @@
 //! A *part* is one shard's rows of a batch. The *digest* lists unusual events of devices that the
 //! models were not trained on.
 
+use detection::processor::MatchSelection;
 use detection::tally::NewDeviceDigest;
 use domain::Verdict;
 use domain::timeline::Match;
@@ -21,12 +22,12 @@ pub trait VerdictObserver: Send + Sync {
     /// pipeline is about to store its results.
     fn on_digest(&self, _digest: &mut NewDeviceDigest) {}
 
-    /// Returns whether the observer needs [`Self::on_matches`].
-    fn wants_matches(&self) -> bool {
-        false
+    /// Returns the matches that the observer needs in [`Self::on_matches`].
+    fn wanted_matches(&self) -> MatchSelection {
+        MatchSelection::None
     }
 
-    /// Observes every rule match and model alert of a batch, after the exceptions were applied.
+    /// Observes the matches of a batch that any observer wants, after the exceptions were applied.
     fn on_matches(&self, _matches: &[Match]) {}
 }
 
@@ -52,8 +53,8 @@ impl VerdictObserver for Vec<Arc<dyn VerdictObserver>> {
         }
     }
 
-    fn wants_matches(&self) -> bool {
-        self.iter().any(|observer| observer.wants_matches())
+    fn wanted_matches(&self) -> MatchSelection {
+        self.iter().map(|observer| observer.wanted_matches()).max().unwrap_or_default()
     }
 
     fn on_matches(&self, matches: &[Match]) {

@@ -53,6 +53,9 @@ losses! {
     CorrelationTruncated, "correlation_truncated",
         "events dropped from full correlation windows",
         "shorten the correlation's `timespan`, or group by more fields";
+    ActivityEvicted, "activity_evicted",
+        "process trees with a match, or steps of an intrusion, dropped for lack of room",
+        "search the archive for the missing steps, or divide the hosts among more sites";
     EventUnscored, "event_unscored",
         "events analyzed only by rules because detectors were late or failing",
         "give the node more CPU; `watchfire actors` shows failing detectors";

@@ -6,7 +6,6 @@
 //! a flagged event that is stored with its finding.
 
 use crate::ensemble::{detectors_for, inputs_hash};
-use crate::lineage::Lineage;
 use crate::summary::summarize;
 use domain::verdict::Ballot;
 use domain::{
@@ -46,13 +45,12 @@ pub fn truncate(text: &str) -> &str {
 
 /// Builds the example for an event of a feature batch. `position` indexes `features.rows`, which
 /// holds the event's index in the underlying event batch. Each class's block has rows of its own,
-/// and lists their positions. `lineage` supplies a process's ancestors for the summary.
+/// and lists their positions.
 pub fn example(
     features: &FeatureBatch,
     position: usize,
     verdict: &Verdict,
     source: &str,
-    lineage: &Lineage,
 ) -> Example {
     let event = &features.batch.events[features.rows[position] as usize];
     let class = event.class();
@@ -78,7 +76,7 @@ pub fn example(
         position: event.position,
         raw: String::from_utf8_lossy(shown).into_owned(),
         class,
-        summary: truncate(&summarize(event, lineage)).to_owned(),
+        summary: truncate(&summarize(event)).to_owned(),
         verdict: verdict.clone(),
         contributions: match (row, models) {
             (Some((block, row)), Some(models)) => {

@@ -8,6 +8,7 @@
 
 mod terms;
 
+use activities::FiledTerm;
 use domain::entity::Entity;
 use domain::event::Value;
 use domain::filing::WeakSignal;
@@ -58,8 +59,8 @@ fn name_and_address(event: &Event) -> Option<(&str, &Host)> {
     let dst = || event.dst.as_ref().map(|dst| &dst.host);
 
     match (event.origin.product.as_str(), event.origin.service.as_str()) {
-        // One end of a connection logged by Sysmon is the logging host.
-        ("windows", "sysmon") => {
+        // One end of a connection logged by Sysmon or an endpoint agent is the logging host.
+        ("windows", "sysmon" | "defender-xdr" | "falcon") => {
             let is_inbound = match event.extra("Initiated")? {
                 Value::Text(text) => text.eq_ignore_ascii_case("false"),
                 other => *other == Value::Bool(false),
@@ -186,7 +187,7 @@ impl Filer {
             kind == TermKind::Technique && finding.technique.as_deref() == Some(text)
         };
         if is_changed && !filing.terms.iter().all(is_recorded) {
-            self.changed.insert(finding.id, filing.clone());
+            self.changed.entry(finding.id).or_default().join(filing);
         }
 
         // An attack on an address is one on the host that has it.
@@ -240,6 +241,15 @@ impl Filer {
         let id = signal.id();
         filing.signal = Some(Box::new(signal));
         self.changed.entry(id).or_default().join(&filing);
+    }
+
+    /// Files a term about the activity of a finding, which may have closed meanwhile.
+    pub fn add_term(&mut self, term: &FiledTerm) {
+        let FiledTerm { finding, kind, rank, text } = term;
+        let open = self.filings.get_mut(finding);
+        if open.is_none_or(|filing| filing.terms.add(*kind, *rank, text)) {
+            self.changed.entry(*finding).or_default().terms.add(*kind, *rank, text);
+        }
     }
 
     fn file_name(&mut self, id: FindingId, time: Timestamp, address: &Host, name: &str) {

@@ -17,7 +17,6 @@ pub mod exceptions;
 pub mod explain;
 pub mod filer;
 pub mod labels;
-pub mod lineage;
 pub mod processor;
 pub mod scorers;
 pub mod shadow;

@@ -1,5 +1,5 @@
 //! Post-processes verdicts in batch order, independently of the shard count: applies correlations
-//! and exceptions, aggregates findings, selects examples and updates counters.
+//! and exceptions, connects events by cause, aggregates findings, and selects examples.
 //!
 //! Consecutive batches may be *joined* into one message. A `row` or `verdict.event` indexes that
 //! message, a *batch index* the original batch, and a `position` the rows of one shard.
@@ -9,10 +9,11 @@
 //! suppression, and an *example* a flagged event that is stored with its finding. The *digest*
 //! lists unusual events of devices that the models were not trained on.
 
+mod causes;
 mod timeline;
 mod windows;
 
-pub use timeline::WantedMatches;
+pub use timeline::{MatchSelection, WantedMatches};
 pub use windows::WindowAlert;
 
 use crate::aggregation::{AggregateOutcome, AggregationLosses, FindingAggregator, classify};
@@ -20,9 +21,9 @@ use crate::ensemble::{REPEAT_LIMIT, finalize_verdict, min_rule_severity, thresho
 use crate::exceptions::{Exceptions, SuppressedVerdict};
 use crate::explain::{example, truncate};
 use crate::filer::Filer;
-use crate::lineage::Lineage;
 use crate::summary::summarize;
 use crate::tally::{NewDeviceDigest, Tally};
+use activities::{Activities, Placement, Routines};
 use domain::entropy::mix64;
 use domain::evidence::{ExampleCoverage, Selection};
 use domain::exception::{ExceptionId, SuppressionCounts};
@@ -79,8 +80,8 @@ pub struct FinalizedBatch {
     pub examples: Vec<(FindingId, Example)>,
     /// The events to store as the timelines of their findings.
     pub stored_matches: Vec<Match>,
-    /// Every rule match and model alert, including those that are too weak for a finding.
-    pub all_matches: Vec<Match>,
+    /// The matches that [`WantedMatches::observed`] selects.
+    pub observed_matches: Vec<Match>,
     /// The rows that are eligible for training, in event order, as `(features, index)`.
     pub training_rows: Vec<(Arc<FeatureBatch>, u32)>,
     /// Counts per event-time hour, for forecasting.
@@ -103,7 +104,7 @@ impl FinalizedBatch {
             new: Vec::new(),
             examples: Vec::new(),
             stored_matches: Vec::new(),
-            all_matches: Vec::new(),
+            observed_matches: Vec::new(),
             training_rows: Vec::new(),
             hours: BTreeMap::new(),
             hidden: BTreeMap::new(),
@@ -154,11 +155,14 @@ pub struct ProcessorLosses {
     pub correlation_resets: u64,
     /// Batches abandoned because a shard never responded.
     pub batches: u64,
+    /// Activities with a match, and steps of confirmed ones, for which there was no room.
+    pub activities: u64,
 }
 
 /// The state machine behind the findings actor.
 pub struct VerdictProcessor {
     resequencer: Resequencer<ShardVerdict>,
+    rules: Arc<RuleSet>,
     correlator: Correlator,
     /// The version and attribution of the rules, which are added to the hits in examples.
     provenance: Provenance,
@@ -177,8 +181,8 @@ pub struct VerdictProcessor {
     losses: ProcessorLosses,
     suspects: BTreeSet<(EntityId, SiteId)>,
     pub filer: Filer,
-    /// The ancestry of recent processes, for event summaries.
-    lineage: Lineage,
+    pub activities: Activities,
+    routines: Routines,
     visits: VisitFacts,
     sources: SourceNames,
     /// The spans of the batches that are not finalized yet, by sequence number.
@@ -189,9 +193,10 @@ pub struct VerdictProcessor {
 
 impl VerdictProcessor {
     /// Creates a processor that expects batch numbers from `first`.
-    pub fn new(rules: &RuleSet, budget: Budget, first: u64, sources: SourceNames) -> Self {
+    pub fn new(rules: &Arc<RuleSet>, budget: Budget, first: u64, sources: SourceNames) -> Self {
         Self {
             resequencer: Resequencer::new(first),
+            rules: Arc::clone(rules),
             correlator: Correlator::new(rules),
             provenance: rules.provenance(),
             budget,
@@ -205,7 +210,8 @@ impl VerdictProcessor {
             losses: ProcessorLosses::default(),
             suspects: BTreeSet::new(),
             filer: Filer::default(),
-            lineage: Lineage::default(),
+            activities: Activities::default(),
+            routines: Routines::default(),
             visits: VisitFacts::default(),
             sources,
             batches: BTreeMap::new(),
@@ -214,9 +220,10 @@ impl VerdictProcessor {
     }
 
     /// Switches all unfinalized batches to new rules, and discards the correlation state.
-    pub fn set_rules(&mut self, rules: &RuleSet) {
+    pub fn set_rules(&mut self, rules: &Arc<RuleSet>) {
         // Keep the counts of the correlator that is replaced.
         self.losses = self.losses();
+        self.rules = Arc::clone(rules);
         self.correlator = Correlator::new(rules);
         self.provenance = rules.provenance();
     }
@@ -231,6 +238,7 @@ impl VerdictProcessor {
             correlation_entries: earlier.correlation_entries + counts.dropped_entries,
             correlation_resets: earlier.correlation_resets + counts.resets,
             batches: self.resequencer.abandoned(),
+            activities: self.activities.losses(),
         }
     }
 
@@ -294,8 +302,10 @@ impl VerdictProcessor {
 
         for (row, scored) in &mut batch.items {
             self.correlate(*row, scored);
-            self.finalize_row(*row, scored, &mut finalized);
+            let placement = self.place(*row, scored);
+            self.finalize_row(*row, scored, placement, &mut finalized);
         }
+        self.publish_news(&mut finalized);
         finalized
     }
 
@@ -319,7 +329,13 @@ impl VerdictProcessor {
 
     /// Counts a row, selects it for training if it is benign, and reports it if it is flagged.
     #[inline]
-    fn finalize_row(&mut self, row: u32, scored: &ShardVerdict, finalized: &mut FinalizedBatch) {
+    fn finalize_row(
+        &mut self,
+        row: u32,
+        scored: &ShardVerdict,
+        placement: Option<Placement>,
+        finalized: &mut FinalizedBatch,
+    ) {
         let ShardVerdict { features, position, verdict, .. } = scored;
         let event = &features.batch.events[row as usize];
         let window = &features.windows[*position as usize];
@@ -337,10 +353,11 @@ impl VerdictProcessor {
             None
         };
         let reported = remaining.as_ref().unwrap_or(verdict);
+        let weighed = self.weigh(scored, reported, placement.as_ref());
+        let lowered = weighed.as_ref().and_then(|weighed| weighed.lowered.as_ref());
+        let reported = lowered.unwrap_or(reported);
 
         self.tally.add(event, reported);
-        self.lineage.site = site;
-        self.lineage.observe(event);
         self.filer.observe(site, event);
         self.aggregator.taints.observe(site, event);
         if let Some(account) = &event.user {
@@ -358,9 +375,17 @@ impl VerdictProcessor {
         if reported.flagged {
             finalized.flagged.push(row_in_batch);
             let membership = self.aggregate(features, *position, reported, adds_facts, finalized);
-            self.note_match(features, reported, membership, finalized);
-        } else if !reported.rules.is_empty() {
-            self.note_match(features, reported, None, finalized);
+            let finding = membership.map(|membership| membership.finding);
+            let trace = self.add_evidence(finding, event, placement, weighed.as_ref());
+            self.note_match(features, reported, membership, trace, finalized);
+            return;
+        }
+
+        if !reported.rules.is_empty() {
+            self.note_match(features, reported, None, None, finalized);
+        }
+        if let Some(placement) = placement {
+            self.add_plain_step(placement, &features.batch, row);
         }
     }
 
@@ -403,7 +428,7 @@ impl VerdictProcessor {
             && features.repeats[position as usize] < REPEAT_LIMIT
             && !self.exceptions.suppresses_models(event, features.batch.raw(event), verdict)
         {
-            let description = truncate(&summarize(event, &self.lineage)).to_owned();
+            let description = truncate(&summarize(event)).to_owned();
             self.tally.digest.insert(event, verdict.score, description);
         }
     }
@@ -469,7 +494,7 @@ impl VerdictProcessor {
         if selection == Selection::Keep {
             let source = self.sources.get(finalized.span.source);
             let source = source.as_deref().unwrap_or("?");
-            let mut example = example(features, position as usize, verdict, source, &self.lineage);
+            let mut example = example(features, position as usize, verdict, source);
             example.verdict.event = row;
             let window = &features.windows[position as usize];
             example.context.extend(self.visits.context(features.batch.site, event, window));

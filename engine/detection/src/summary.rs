@@ -2,12 +2,13 @@
 
 mod windows;
 
-use crate::lineage::Lineage;
-use domain::event::{ApiCall, AuthActivity, Http, Process, Value, file_name};
+use domain::event::{
+    ApiCall, AuthActivity, AuthOutcome, Authentication, Http, Process, Value, file_name,
+};
 use domain::{Body, Endpoint, Event, Text};
 
 /// Descriptive fields of host logs, most informative first.
-const SUMMARY_FIELDS: [&str; 30] = [
+const SUMMARY_FIELDS: [&str; 32] = [
     "TargetObject",
     "Details",
     "TargetFilename",
@@ -38,6 +39,8 @@ const SUMMARY_FIELDS: [&str; 30] = [
     "NewValue",
     "Value",
     "message",
+    "exe",
+    "acct",
 ];
 
 /// Maximum number of such fields in a summary. More would obscure the first.
@@ -50,9 +53,9 @@ const MAX_VALUE_CHARS: usize = 160;
 const MAX_COMMAND_CHARS: usize = 400;
 
 /// Summarizes an event in one line: source, target and action.
-pub fn summarize(event: &Event, lineage: &Lineage) -> String {
+pub fn summarize(event: &Event) -> String {
     if let Some(process) = event.process() {
-        return summarize_process(event, &process, &lineage.ancestors(event, &process));
+        return summarize_process(event, &process);
     }
     if let Some(call) = event.api_call() {
         return summarize_call(event, &call);
@@ -103,14 +106,7 @@ fn summarize_action(event: &Event) -> String {
             or_dash(&dns.rcode)
         ),
         Body::Tls(tls) => format!("TLS to {}", or_dash(&tls.server_name)),
-        Body::Authentication(auth) => format!(
-            "{}{} {} as {}{}",
-            auth.service.as_ref().map_or_else(String::new, |service| format!("{service} ")),
-            if auth.activity == AuthActivity::Logoff { "logoff" } else { "logon" },
-            auth.outcome.name(),
-            event.user.as_deref().unwrap_or("?"),
-            sudo_command(event).unwrap_or_default()
-        ),
+        Body::Authentication(auth) => summarize_logon(event, auth),
         Body::Finding(alert) => format!("alert: {}", alert.name),
         Body::File(file) => format!("file {} ({})", or_dash(&file.name), or_dash(&file.mime)),
         Body::Anomaly(anomaly) => format!("protocol anomaly: {}", anomaly.name),
@@ -131,10 +127,20 @@ pub fn is_described(event: &Event) -> bool {
         || (event.origin.product == "windows" && summary_fields(event).next().is_some())
 }
 
-/// Returns the command that sudo was asked to run, as the end of a summary.
-fn sudo_command(event: &Event) -> Option<String> {
-    let command = event.extra("COMMAND")?.as_str()?;
-    Some(format!(": {}", abbreviate(command, MAX_COMMAND_CHARS)))
+/// Summarizes a logon, or the command that sudo was asked to run.
+fn summarize_logon(event: &Event, auth: &Authentication) -> String {
+    if let Some(command) = event.extra("COMMAND").and_then(Value::as_str) {
+        let user = event.user.as_deref().unwrap_or("an account");
+        let verb = if auth.outcome == AuthOutcome::Failure { "was refused" } else { "ran" };
+        return format!("{user} {verb} through sudo: {}", abbreviate(command, MAX_COMMAND_CHARS));
+    }
+
+    let mut words: Vec<&str> = auth.service.as_deref().into_iter().collect();
+    words.extend(windows::logon_type(event));
+    words.push(if auth.activity == AuthActivity::Logoff { "logoff" } else { "logon" });
+    words.push(if auth.outcome == AuthOutcome::Unknown { "attempt" } else { auth.outcome.name() });
+    words.extend(event.user.iter().flat_map(|user| ["as", user.as_str()]));
+    words.join(" ")
 }
 
 /// Summarizes an API call: `ann called DeleteBucket from 203.0.113.9 on logs (aws s3, eu-west-1)`.
@@ -175,10 +181,10 @@ fn summarize_request(event: &Event, http: &Http) -> String {
 }
 
 /// Summarizes a process start: `ws1: winword.exe > powershell.exe, as ann: powershell -enc ...`
-fn summarize_process(event: &Event, process: &Process<'_>, ancestors: &[Text]) -> String {
+fn summarize_process(event: &Event, process: &Process<'_>) -> String {
     let mut line = event.dst.as_ref().map_or_else(String::new, |dst| format!("{}: ", dst.host));
-    for program in ancestors {
-        line += &format!("{program} > ");
+    if !process.parent.is_empty() {
+        line += &format!("{} > ", file_name(process.parent));
     }
     line.push_str(file_name(process.program));
 
@@ -239,7 +245,7 @@ mod tests {
         for &(name, value) in fields {
             event.extra.push((name.into(), Value::Text(value.into())));
         }
-        summarize(&event, &Lineage::default())
+        summarize(&event)
     }
 
     #[test]

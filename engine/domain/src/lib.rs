@@ -6,6 +6,7 @@
 //! workspace crate, so all of them can use it. Start reading at [`Event`], then [`Verdict`] and
 //! [`Finding`].
 
+pub mod activity;
 pub mod batch;
 pub mod boolean;
 pub mod codec;

@@ -52,14 +52,19 @@ pub enum TermKind {
     Key,
     /// An address, SID or UID, then a space, and the name that it stood for.
     Synonym,
+    /// An [`Observation`](crate::activity::Observation).
+    Activity,
+    /// A [`Reach`](crate::activity::Reach).
+    Reach,
 }
 
 impl TermKind {
-    /// Returns whether terms of this kind identify the parties of an incident.
+    /// Returns whether terms of this kind identify the parties or the causes of an incident.
     pub fn is_observation(self) -> bool {
         self >= Self::Origin
     }
 }
+
 /// The priority of a term. The smallest is kept: the most severe event, then the earliest in its
 /// hour. Later events therefore rarely change a full set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

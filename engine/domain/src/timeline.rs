@@ -1,5 +1,6 @@
 //! The events of a forensic timeline, and the steps that outline an attack.
 
+use crate::activity::{Action, Trace};
 use crate::entity::{Entity, hash_bytes};
 use crate::event::{Position, Value};
 use crate::{
@@ -11,11 +12,18 @@ use std::net::IpAddr;
 /// The title under which the models' alerts appear among the rules.
 pub const MODEL_ALERT: &str = "Anomaly detected by the models";
 
+/// The title under which an event appears that matched no rule, but belongs to a confirmed
+/// activity. It is in its finding's timeline, but not in its count.
+pub const RELATED_EVENT: &str = "Part of the same activity";
+
 /// The longest name of a host or account.
 const MAX_NAME_BYTES: usize = 256;
 
 /// The number of steps after which an outline accepts only those of a new rule.
 const MAX_SIMILAR_STEPS: usize = 16;
+
+/// The same for the steps of activities, each of which has a command or object of its own.
+pub const MAX_TRACED_STEPS: usize = 400;
 
 const MAX_STEP_SUMMARY_BYTES: usize = 400;
 
@@ -108,6 +116,20 @@ pub struct Cause {
 }
 
 impl Cause {
+    /// Returns the cause of a [related event](RELATED_EVENT).
+    pub fn related() -> Self {
+        Self { title: RELATED_EVENT.into(), severity: Severity::Informational, technique: None }
+    }
+
+    pub fn is_related(&self) -> bool {
+        self.title == RELATED_EVENT
+    }
+
+    /// Returns the title, if it is that of a rule.
+    pub fn rule(&self) -> Option<&str> {
+        (!self.is_related() && self.title != MODEL_ALERT).then_some(&self.title)
+    }
+
     /// Returns a verdict's rules, followed by the models if they have flagged the event.
     pub fn all_of(verdict: &Verdict, is_model_alert: bool) -> Vec<Self> {
         let rules = verdict.rules.iter().map(|hit| Self {
@@ -124,7 +146,8 @@ impl Cause {
     }
 }
 
-/// An event that matched a rule or raised a model alert. The encoding is positional.
+/// An event that matched a rule, raised a model alert, or is [related](RELATED_EVENT) to one that
+/// did. The encoding is positional.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Match {
     pub time: Timestamp,
@@ -139,6 +162,9 @@ pub struct Match {
     pub log: Text,
     pub position: Position,
     pub record: String,
+    /// It is encoded separately, because older releases could not decode another field.
+    #[serde(skip)]
+    pub trace: Option<Box<Trace>>,
 }
 
 /// The place of a match in a timeline. Events with equal times keep the order of their log, and an
@@ -157,7 +183,7 @@ impl Match {
     pub const MAX_STORED_BYTES: usize = 8 << 10;
 
     /// Converts an example: a flagged event that is stored with its finding. It has no endpoints,
-    /// so the finding's entity is the only party. If no rule matched, the models must have alerted.
+    /// so the finding's entity is the only party.
     pub fn from_example(finding: &Finding, example: Example) -> Self {
         let name = finding.entity.with_text(shorten);
         let parties = match finding.entity {
@@ -165,17 +191,11 @@ impl Match {
             Entity::Host(_) | Entity::Source(_) => Parties { host: name, ..Parties::default() },
         };
 
-        Self {
-            time: example.time,
-            finding: Some(finding.id),
-            parties,
-            causes: Cause::all_of(&example.verdict, example.verdict.rules.is_empty()),
-            is_window: example.class == EventClass::Window,
-            summary: example.summary,
-            log: example.source,
-            position: example.position,
-            record: example.raw,
-        }
+        Self { finding: Some(finding.id), parties, ..example.into() }
+    }
+
+    pub fn is_related(&self) -> bool {
+        self.causes.first().is_some_and(Cause::is_related)
     }
 
     pub fn key(&self) -> MatchKey {
@@ -204,7 +224,8 @@ impl Match {
 
     /// Returns the texts that may name a person.
     pub fn texts(&self) -> impl Iterator<Item = &str> {
-        self.parties.names().into_iter().chain([&*self.summary, &*self.record])
+        let action = self.trace.iter().flat_map(|trace| trace.texts());
+        self.parties.names().into_iter().chain([&*self.summary, &*self.record]).chain(action)
     }
 
     /// Returns the approximate size in memory.
@@ -215,13 +236,69 @@ impl Match {
     }
 }
 
-/// The first event of one rule among the same parties.
+impl From<Example> for Match {
+    fn from(example: Example) -> Self {
+        // If no rule matched, the models must have alerted.
+        let is_model_alert = example.verdict.rules.is_empty();
+        Self {
+            time: example.time,
+            causes: Cause::all_of(&example.verdict, is_model_alert),
+            is_window: example.class == EventClass::Window,
+            summary: example.summary,
+            log: example.source,
+            position: example.position,
+            record: example.raw,
+            ..Self::default()
+        }
+    }
+}
+
+/// The first event of one rule among the same parties or, in an activity, with the same action.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Step {
     pub time: Timestamp,
     pub parties: Parties,
     pub cause: Cause,
     pub summary: String,
+    /// It is encoded separately, like that of a [`Match`].
+    #[serde(skip)]
+    pub trace: Option<Box<Trace>>,
+    /// The record of a related event, which no example has. It is never sent to other nodes.
+    #[serde(skip)]
+    pub record: String,
+}
+
+impl Step {
+    /// Returns the command line, if the step started a process of an activity.
+    pub fn command(&self) -> Option<&str> {
+        match &self.trace.as_ref()?.action {
+            Action::Command { line, .. } => Some(line),
+            _ => None,
+        }
+    }
+
+    /// Returns whether `matched` does what this step did.
+    fn has_action_of(&self, matched: &Match) -> bool {
+        match (&self.trace, &matched.trace) {
+            (Some(own), Some(other)) => {
+                // A rule on the details of a process may match thousands of its events.
+                let is_same_detail = || {
+                    self.summary == summary_of(matched)
+                        || (own.process.is_some() && !self.cause.is_related())
+                };
+                let is_same_actor = || own.process == other.process && is_same_detail();
+                own.activity == other.activity
+                    && own.action == other.action
+                    && (own.action != Action::Other || is_same_actor())
+            }
+            (None, None) => self.parties == matched.parties,
+            _ => false,
+        }
+    }
+}
+
+fn summary_of(matched: &Match) -> &str {
+    &matched.summary[..matched.summary.floor_char_boundary(MAX_STEP_SUMMARY_BYTES)]
 }
 
 /// The distinct steps of one finding.
@@ -238,20 +315,23 @@ impl Outline {
         let priority = |cause: &&Cause| (cause.title != MODEL_ALERT, cause.severity);
         let Some(cause) = matched.causes.iter().rev().max_by_key(priority) else { return };
 
-        let has_cause = |step: &Step| step.cause == *cause;
-        let is_full = self.steps.len() >= MAX_SIMILAR_STEPS;
-        let is_repeated = |step: &Step| is_full || step.parties == matched.parties;
-        if self.steps.iter().any(|step| has_cause(step) && is_repeated(step)) {
+        let is_confirmed = matched.trace.as_ref().is_some_and(|trace| trace.is_confirmed);
+        let limit = if is_confirmed { MAX_TRACED_STEPS } else { MAX_SIMILAR_STEPS };
+        let is_full = self.steps.len() >= limit;
+        let is_repeated =
+            |step: &Step| step.cause == *cause && (is_full || step.has_action_of(matched));
+        if self.steps.iter().any(is_repeated) {
             return;
         }
 
-        let length = matched.summary.floor_char_boundary(MAX_STEP_SUMMARY_BYTES);
         self.steps.reserve_exact(1);
         self.steps.push(Step {
             time: matched.time,
             parties: matched.parties.clone(),
             cause: cause.clone(),
-            summary: matched.summary[..length].to_owned(),
+            summary: summary_of(matched).to_owned(),
+            trace: matched.trace.clone(),
+            record: if cause.is_related() { matched.stored_part() } else { "" }.to_owned(),
         });
     }
 }

@@ -30,6 +30,7 @@ mod logon_history;
 mod logon_windows;
 mod logons;
 pub(crate) mod principals;
+mod workload_keys;
 
 use crate::account::{AccountState, SiteNovelty};
 use crate::domain_logon::DomainLogon;
@@ -57,6 +58,7 @@ pub(crate) use logon_history::LogonHistory;
 pub(crate) use logons::{FailureReports, LogonSource, network_hash};
 use principals::{MAX_PRINCIPALS, PrincipalProfile, PrincipalWindows};
 use serde::{Deserialize, Serialize};
+use workload_keys::WorkloadKey;
 
 /// Capacity of each table: one hour of destinations, accounts or logon sources at a large site. At
 /// about 250 bytes per entry, those three take 50 MB.
@@ -116,6 +118,7 @@ pub struct CrossShardState {
     first_logons: StateTable<later_logons::FirstLogon>,
     principals: StateTable<PrincipalProfile>,
     principal_windows: StateTable<PrincipalWindows>,
+    workload_keys: StateTable<WorkloadKey>,
     sites: StateTable<SiteHosts>,
     /// Keyed by domain, external host or program.
     prevalences: StateTable<Prevalence>,
@@ -160,6 +163,7 @@ impl CrossShardState {
             first_logons: StateTable::new(capacity),
             principals: StateTable::new(principals),
             principal_windows: StateTable::new(principals),
+            workload_keys: StateTable::new(capacity),
             sites: StateTable::new(2 * MAX_SITES * TIMELINES),
             prevalences: StateTable::new(capacity),
             host_profiles: StateTable::new(capacity),
@@ -266,6 +270,7 @@ impl CrossShardState {
             is_failed_logon = report.is_failure;
         } else if let Some(call) = event.api_call() {
             self.update_principal(event, &call, owner, window);
+            self.update_workload_key(event, &call, owner, window);
         } else if let Body::Flow(flow) = &event.body {
             self.update_floods(event, flow, owner, window);
             self.update_ipv6_probes(event, flow, owner, window);
@@ -294,7 +299,7 @@ impl CrossShardState {
 
     /// Returns the tables that are keyed by entity. `novelty` and `sites` are left out, because
     /// they have room for every site and hold nothing about a single entity.
-    fn tables(&mut self) -> [&mut dyn Table; 15] {
+    fn tables(&mut self) -> [&mut dyn Table; 16] {
         [
             &mut self.destinations,
             &mut self.accounts,
@@ -305,6 +310,7 @@ impl CrossShardState {
             &mut self.logon_histories,
             &mut self.principals,
             &mut self.principal_windows,
+            &mut self.workload_keys,
             &mut self.prevalences,
             &mut self.host_profiles,
             &mut self.flood_meters,

@@ -90,7 +90,7 @@ pub(crate) fn owner_zone(name: &str) -> &str {
 
 /// Returns whether a name belongs to a vendor's update or telemetry service. A large network learns
 /// that from the name's popularity, but a small one has too few hosts.
-pub(crate) fn is_vendor_service(name: &str) -> bool {
+pub fn is_vendor_service(name: &str) -> bool {
     let name = name.trim_end_matches('.');
     std::iter::successors(Some(name), |domain| domain.split_once('.').map(|(_, parent)| parent))
         .any(|domain| is_listed(VENDOR_DOMAINS, domain))

@@ -112,11 +112,17 @@ pub enum StateKind {
     SiteValues = 26,
     /// An entity that an untrusted event has named.
     Taint = 27,
+    /// An access key that AWS has issued to a workload.
+    WorkloadKey = 28,
+    /// A process tree, logon or cloud session in which a rule has matched.
+    Activity = 29,
+    /// The days on which, or the actors for whom, a rule has matched.
+    Routine = 30,
 }
 
 impl StateKind {
     /// All kinds, indexed by discriminant.
-    pub const ALL: [Self; 28] = [
+    pub const ALL: [Self; 31] = [
         Self::Source,
         Self::Compact,
         Self::Pair,
@@ -145,6 +151,9 @@ impl StateKind {
         Self::EntityValues,
         Self::SiteValues,
         Self::Taint,
+        Self::WorkloadKey,
+        Self::Activity,
+        Self::Routine,
     ];
 
     pub fn from_u8(number: u8) -> Option<Self> {
@@ -157,10 +166,13 @@ impl StateKind {
         self >= Self::Destination && !self.follows_verdicts()
     }
 
-    /// Returns `true` for the state that is kept beside the findings: taints, and the windows of
-    /// hosts and accounts.
+    /// Returns `true` for the state that is kept beside the findings: taints, activities, routines,
+    /// and the windows of hosts and accounts.
     pub fn follows_verdicts(self) -> bool {
-        matches!(self, Self::WindowProfile | Self::Popularity | Self::Taint)
+        matches!(
+            self,
+            Self::WindowProfile | Self::Popularity | Self::Taint | Self::Activity | Self::Routine
+        )
     }
 }
 

@@ -244,6 +244,10 @@ window_fields! {
          source, their failures in the 10 minutes before that logon",
     AuthFailuresBeforeKnownLogon1d "auth.failures_before_known_logon_1d"
         "the same for the day before that logon",
+    ApiWorkloadKey "api.workload_key"
+        "1 if AWS issued the call's access key to a function, container, build or instance",
+    ApiWorkloadKeyMoved "api.workload_key_moved"
+        "1 if such a key was first used from another public network than that of this call",
 }
 
 impl WindowField {

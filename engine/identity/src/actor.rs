@@ -110,7 +110,8 @@ fn guardduty_caller(event: &Event) -> Option<String> {
     Some(format!("arn:{}:iam::{account}:{resource}", field(event, "partition")?))
 }
 
-/// Returns the text at a dotted path. Windows writes a dash for a missing value.
+/// Returns the text at a dotted path, which leads through the first element of a list. Windows
+/// writes a dash for a missing value.
 pub fn field<'a>(event: &'a Event, path: &str) -> Option<&'a str> {
     text_at(&event.extra, path).filter(|text| !matches!(*text, "" | "-"))
 }
@@ -119,6 +120,10 @@ fn text_at<'a>(fields: &'a [(Text, Value)], path: &str) -> Option<&'a str> {
     fields.iter().find_map(|(name, value)| match (path_after(path, name)?, value) {
         ("", value) => value.as_str(),
         (rest, Value::Map(inner)) => text_at(inner, rest),
+        (rest, Value::List(items)) => match items.first()? {
+            Value::Map(inner) => text_at(inner, rest),
+            _ => None,
+        },
         _ => None,
     })
 }

@@ -15,7 +15,9 @@
 //!    grouped by the guessed account, or else by their source.
 //! 8. The steps of an attack chain join the incident of its last step, or of the intrusion that it
 //!    began with; see [`Escalations`].
-//! 9. A week without findings ends an incident.
+//! 9. The hosts and accounts that one confirmed activity spans, or that linked ones do, are one
+//!    incident.
+//! 10. A week without findings ends an incident.
 //!
 //! The number of incidents is not limited: unrelated hosts are never merged to shorten a list.
 //!
@@ -29,8 +31,10 @@
 mod assignment;
 mod background;
 pub(crate) mod cascade;
+mod connections;
 mod escalation;
 mod extent;
+mod harm;
 mod intrusions;
 mod joins;
 pub(crate) mod network_sweeps;
@@ -261,7 +265,14 @@ fn is_corroborated(findings: &[&Finding]) -> bool {
 /// suggest an attack chain. Low-severity findings count only if there are [`LOW_SEVERITY_TACTICS`]
 /// classes within an hour. The agreement of rules and models raises it likewise. Adding a finding
 /// never lowers the result, and it is capped at `Critical`.
-fn severity(key: &IncidentKey, findings: &[&Finding]) -> Severity {
+///
+/// Sharing an entity counts only where the logs show no cause, so the findings for which
+/// `stands_alone` holds raise nothing.
+fn severity(
+    key: &IncidentKey,
+    findings: &[&Finding],
+    stands_alone: impl Fn(&Finding) -> bool,
+) -> Severity {
     let max = findings.iter().map(|finding| finding.severity).max().unwrap_or_default();
     if is_corroborated(findings) {
         return max.raised();
@@ -274,8 +285,9 @@ fn severity(key: &IncidentKey, findings: &[&Finding]) -> Severity {
     let mut low_by_hour: BTreeMap<i64, BTreeSet<FindingClass>> = BTreeMap::new();
     // A hypothesis is a class that only the models suggest. One unusual activity can suggest
     // several, so they are not independent evidence.
-    let classified =
-        |finding: &&&Finding| finding.class != FindingClass::Anomaly && !finding.is_hypothesis();
+    let classified = |finding: &&&Finding| {
+        finding.class != FindingClass::Anomaly && !finding.is_hypothesis() && !stands_alone(finding)
+    };
     for finding in findings.iter().filter(classified) {
         if finding.severity <= Severity::Low {
             low_by_hour.entry(finding.first_seen.hour()).or_default().insert(finding.class);
@@ -315,7 +327,11 @@ fn rank_actors<'a>(findings: &[&'a Finding]) -> Vec<Actor<'a>> {
 
 /// Returns a group's severity after escalation or demotion, and the reasons for raising it.
 /// Demotion caps background at `Low`, if that is configured.
-fn assess(group: &FindingGroup<'_>, escalations: &Escalations) -> (Severity, Vec<String>) {
+fn assess(
+    group: &FindingGroup<'_>,
+    filings: &Filings,
+    escalations: &Escalations,
+) -> (Severity, Vec<String>) {
     let mut applied: Vec<&Escalation> =
         group.findings.iter().filter_map(|finding| escalations.get(finding.id)).collect();
 
@@ -326,10 +342,12 @@ fn assess(group: &FindingGroup<'_>, escalations: &Escalations) -> (Severity, Vec
     applied.retain(|escalation| escalation.chain.as_ref().is_none_or(|title| chains.insert(title)));
 
     applied.sort_by_key(|escalation| (Reverse(escalation.severity), &escalation.reason));
-    applied.dedup_by_key(|escalation| &escalation.reason);
+    let mut given = BTreeSet::new();
+    applied.retain(|escalation| given.insert(&escalation.reason));
 
     let escalated = applied.first().map(|escalation| escalation.severity).unwrap_or_default();
-    let mut severity = severity(&group.key, &group.findings).max(escalated);
+    let stands_alone = |finding: &Finding| escalations.stands_alone(finding, filings);
+    let mut severity = severity(&group.key, &group.findings, stands_alone).max(escalated);
     let mut reasons: Vec<String> =
         applied.iter().map(|escalation| escalation.reason.clone()).collect();
 
@@ -360,9 +378,11 @@ fn build_incident(
     escalations: &Escalations,
 ) -> Incident {
     let findings = &group.findings;
-    let main = text::primary_finding(findings);
+    let subjects = Subjects { names: &escalations.names, filings };
+    let worst_step = harm::worst_step(findings, escalations, subjects);
+    let main = worst_step.unwrap_or_else(|| text::primary_finding(findings));
     let actors = rank_actors(findings);
-    let (severity, reasons) = assess(group, escalations);
+    let (severity, reasons) = assess(group, filings, escalations);
 
     let techniques: BTreeSet<&Text> =
         findings.iter().filter_map(|finding| finding.technique.as_ref()).collect();
@@ -371,7 +391,8 @@ fn build_incident(
     ids.sort_unstable();
     let top_actors = actors.iter().take(MAX_FINDING_INDICATORS);
 
-    let advice = recommendations::advice(group, has_hostile_logon(group, filings), filings);
+    let has_logon = has_hostile_logon(group, filings);
+    let advice = recommendations::advice(group, has_logon, worst_step, filings);
 
     // The background keeps the names that its logs use, and so depends on no other finding.
     let is_background = matches!(group.key, IncidentKey::Background { .. });
@@ -380,7 +401,7 @@ fn build_incident(
 
     Incident {
         id: group.id(),
-        title: text::title(group, &actors, filings),
+        title: text::title(group, &actors, worst_step, filings),
         entity: match &group.key {
             IncidentKey::Internal(entity)
             | IncidentKey::Sweep(entity)
@@ -436,7 +457,7 @@ pub(crate) fn partition<'a>(
 ) -> Vec<FindingGroup<'a>> {
     let groups = assignment::assign(findings, filings, escalations);
     let groups = joins::join_identities(groups, Subjects { names: &escalations.names, filings });
-    joins::join_chains(groups, escalations)
+    joins::join_connections(joins::join_chains(groups, escalations), escalations)
 }
 
 /// Builds the incidents of some groups, in the order of [`group`]. Each depends only on its group.

@@ -28,6 +28,7 @@ pub mod risk;
 mod settings;
 pub mod settled;
 mod snapshot;
+pub mod story;
 pub mod targets;
 mod tracker;
 mod triage;

@@ -56,9 +56,13 @@ struct ChainStep {
     group_field: String,
 }
 
-/// A set of compiled chains.
+/// A set of compiled chains, with the other facts about their rule set that grouping needs.
 #[derive(Default)]
-pub struct Chains(Vec<Arc<Chain>>);
+pub struct Chains {
+    chains: Vec<Arc<Chain>>,
+    /// The titles of the added rules below Medium. A finding stores only the titles of its rules.
+    pub minor_rules: Arc<BTreeSet<Text>>,
+}
 
 fn selects_findings(rule: &SigmaRule) -> bool {
     let source = &rule.logsource;
@@ -123,7 +127,7 @@ impl Chains {
         let CorrelationRule { id, title, level, tags, .. } = correlation;
         let template = HitTemplate::new(id.as_deref(), title, *level, tags);
         let definition = serde_json::to_string(&(correlation, &rules)).unwrap_or_default();
-        self.0.push(Arc::new(Chain {
+        self.chains.push(Arc::new(Chain {
             id: template.id,
             digest: hash_bytes(definition.as_bytes()),
             title: title.clone(),
@@ -136,12 +140,18 @@ impl Chains {
     }
 
     pub(crate) fn without(&self, disabled: &BTreeSet<String>) -> Self {
-        Self(self.0.iter().filter(|chain| !disabled.contains(chain.id.as_str())).cloned().collect())
+        let enabled = self.chains.iter().filter(|chain| !disabled.contains(chain.id.as_str()));
+        Self { chains: enabled.cloned().collect(), minor_rules: Arc::clone(&self.minor_rules) }
     }
 
-    /// Returns a number that changes whenever a chain does.
+    /// Returns a number that changes whenever a chain or the set of minor rules does.
     pub fn digest(&self) -> u64 {
-        self.0.iter().fold(0, |digest, chain| digest ^ chain.digest)
+        let titles = self.minor_rules.iter().map(|title| hash_bytes(title.as_bytes()));
+        self.chains
+            .iter()
+            .map(|chain| chain.digest)
+            .chain(titles)
+            .fold(0, |digest, own| digest ^ own)
     }
 
     /// Returns whether a step could select the finding with these fields. A step that tests a host
@@ -152,18 +162,18 @@ impl Chains {
             has_read_name.set(has_read_name.get() || GROUP_FIELDS.contains(&name));
             field(name)
         };
-        let mut steps = self.0.iter().flat_map(|chain| &chain.steps);
+        let mut steps = self.chains.iter().flat_map(|chain| &chain.steps);
         steps.any(|step| step.selection.matches_fields(&read) || has_read_name.get())
     }
 
     /// Returns the seconds that the longest chain may take.
     pub fn longest_timespan(&self) -> f64 {
-        self.0.iter().map(|chain| chain.timespan_secs).fold(0.0, f64::max)
+        self.chains.iter().map(|chain| chain.timespan_secs).fold(0.0, f64::max)
     }
 
     /// Finds the chains among findings, whose `periods` are ordered by their start.
     pub fn find(&self, periods: &[Step], field: FieldReader<'_, '_>) -> Vec<ChainMatch<'_>> {
-        self.0.iter().flat_map(|chain| chain.find(periods, field)).collect()
+        self.chains.iter().flat_map(|chain| chain.find(periods, field)).collect()
     }
 }
 
@@ -266,6 +276,6 @@ mod tests {
     #[test]
     fn every_built_in_chain_compiles() {
         let declared = built_in::chains().matches("\ncorrelation:").count();
-        assert_eq!(Chains::built_in().0.len(), declared);
+        assert_eq!(Chains::built_in().chains.len(), declared);
     }
 }

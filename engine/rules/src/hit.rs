@@ -3,6 +3,7 @@
 //! A *hit* is the record in a verdict that a Sigma rule matched, with the values that show why. A
 //! *correlation* is a rule over several events.
 
+use crate::intent::Intent;
 use domain::{RuleHit, Severity, Text};
 use features::window_fields::{WINDOW_PREFIX, WindowField};
 use rsigma_eval::EvaluationResult;
@@ -22,6 +23,7 @@ pub struct HitTemplate {
     pub title: Text,
     pub severity: Severity,
     pub technique: Option<Text>,
+    pub intent: Option<Intent>,
     /// The rule's author and licence, if specified.
     pub credits: Vec<(Text, Text)>,
 }
@@ -40,6 +42,7 @@ impl HitTemplate {
                 Some(Level::Informational) | None => Severity::Informational,
             },
             technique: technique(tags),
+            intent: Intent::from_tags(tags),
             credits: Vec::new(),
         }
     }

@@ -19,6 +19,7 @@ mod event_view;
 mod field;
 mod hit;
 mod index;
+mod intent;
 mod literals;
 mod load;
 mod logsource;
@@ -39,6 +40,7 @@ pub use diagnosis::{Diagnosis, ItemResult, RuleDiagnoser, SelectionResult, field
 pub use event_view::{EventView, typed_value};
 pub use features::window_fields::{WINDOW_FIELDS, WindowField, WindowValues};
 pub use field::{Field, LOG_HOST, RAW_RECORD, TypedField, log_host_fields};
+pub use intent::Intent;
 pub use load::LoadProblem;
 pub use logsource::OWN_PRODUCT;
 pub use patterns::PatternCache;

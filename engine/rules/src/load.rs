@@ -13,11 +13,12 @@ use crate::chains::Chains;
 use crate::documents::documents;
 use crate::hit::HitTemplate;
 use crate::semantics::normalize;
+use domain::Text;
 use rsigma_eval::correlation::compile_correlation;
 use rsigma_eval::{CompiledCorrelation, CompiledRule, Engine, GroupByField, compile_rule};
 use rsigma_parser::{
     ConditionExpr, ConditionOperator, CorrelationCondition, CorrelationRule, CorrelationType,
-    Detections, FilterRule, FilterRuleTarget, SigmaCollection, SigmaRule, parse_sigma_yaml,
+    Detections, FilterRule, FilterRuleTarget, Level, SigmaCollection, SigmaRule, parse_sigma_yaml,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
@@ -262,6 +263,22 @@ impl ParsedRules {
         self.rules.push(LoadedRule { rule, compiled, template, file, emits: true, feeds: false });
     }
 
+    /// Returns the titles that only rules below Medium have, skipping this many of each kind.
+    fn minor_titles(&self, rules: usize, correlations: usize) -> BTreeSet<Text> {
+        let plain = self.rules[rules..].iter().map(|own| (&own.rule.title, own.rule.level));
+        let counted =
+            self.correlations[correlations..].iter().map(|(own, _)| (&own.title, own.level));
+
+        let (minor, serious): (Vec<_>, Vec<_>) = plain.chain(counted).partition(|(_, level)| {
+            matches!(level, None | Some(Level::Informational | Level::Low))
+        });
+        let mut titles: BTreeSet<Text> = minor.into_iter().map(|(title, _)| title.into()).collect();
+        for (title, _) in serious {
+            titles.remove(title.as_str());
+        }
+        titles
+    }
+
     /// Applies the filters. `indices` maps every rule ID, name and title to its rule.
     fn apply_filters(&mut self, indices: &BTreeMap<String, usize>) {
         if self.filters.is_empty() {
@@ -346,9 +363,12 @@ pub(crate) fn load<'f>(
     for (file, yaml) in built_in {
         parsed.add_file(file, yaml, Origin::BuiltIn, &mut ids);
     }
+    let built_in_rules = parsed.rules.len();
+    let built_in_correlations = parsed.correlations.len();
     for (file, yaml) in custom {
         parsed.add_file(file, yaml, Origin::Custom, &mut ids);
     }
+    let minor_rules = parsed.minor_titles(built_in_rules, built_in_correlations).into();
 
     let mut indices = BTreeMap::new();
     for (index, LoadedRule { rule, .. }) in parsed.rules.iter().enumerate() {
@@ -359,6 +379,7 @@ pub(crate) fn load<'f>(
     parsed.apply_filters(&indices);
 
     let mut chains = Chains::default();
+    chains.minor_rules = minor_rules;
     for (correlation, file) in std::mem::take(&mut parsed.correlations) {
         match chains.add(&correlation, |name| Some(&parsed.rules[*indices.get(name)?].rule)) {
             Ok(()) => parsed.correlations.push((correlation, file)),

@@ -19,6 +19,7 @@ use crate::field::Field;
 use crate::hit::{HitTemplate, matched_fields};
 use crate::index::prefilter::Prefilter;
 use crate::index::{MIN_INDEXED_PATTERNS, RuleIndex};
+use crate::intent::{Intent, can_judge_parent};
 use crate::load::{
     LoadProblem, LoadedCorrelation, LoadedRule, LoadedRules, RuleFile, correlation_key,
     fields_read, load, rule_key,
@@ -28,7 +29,7 @@ use crate::provenance::{Provenance, version};
 use crate::taxonomy::{LINUX_SYSMON, is_native};
 use domain::{RuleHit, Severity, Text};
 use features::population::HostRole;
-use features::window_fields::WindowField;
+use features::window_fields::{WindowField, WindowValues};
 use parsers::Parsers;
 use rsigma_eval::{EvaluationResult, evaluate_rule};
 use std::collections::{BTreeMap, BTreeSet};
@@ -131,6 +132,7 @@ pub struct RuleInfo<'s> {
     pub title: &'s str,
     pub severity: Severity,
     pub technique: Option<&'s str>,
+    pub intent: Option<Intent>,
     pub file: &'s str,
     pub correlation: bool,
     /// The author and licence, if specified.
@@ -161,6 +163,8 @@ pub struct RuleSet {
     pub(crate) names: Arc<[Box<str>]>,
     /// The parsed form of each of `names`.
     fields: Vec<Field>,
+    /// The intents of the set's own rules that declare one, by ID.
+    intents: BTreeMap<Text, Intent>,
     /// Whether the set includes [`HOST_RULES`].
     includes_host_rules: bool,
     /// The added attack chains.
@@ -248,7 +252,12 @@ impl RuleSet {
         }
         let (sources, groups) = by_source.into_iter().unzip();
 
+        let templates = rules.iter().map(|rule| &rule.template);
+        let templates = templates.chain(correlations.iter().map(|rule| &rule.template));
+        let intents = templates.filter_map(|own| Some((own.id.clone(), own.intent?))).collect();
+
         let set = Self {
+            intents,
             rules,
             reads,
             groups,
@@ -377,9 +386,11 @@ impl RuleSet {
 
     fn own_rules(&self) -> impl Iterator<Item = RuleInfo<'_>> {
         let info = |template, file, correlation| {
-            let HitTemplate { id, title, severity, technique, credits }: &HitTemplate = template;
-            let technique = technique.as_deref();
-            RuleInfo { id, title, severity: *severity, technique, file, correlation, credits }
+            let own: &HitTemplate = template;
+            let HitTemplate { id, title, credits, .. } = own;
+            let HitTemplate { severity, intent, .. } = *own;
+            let technique = own.technique.as_deref();
+            RuleInfo { id, title, severity, technique, intent, file, correlation, credits }
         };
 
         let rules =
@@ -429,6 +440,33 @@ impl RuleSet {
             .iter()
             .map(|&group| self.groups[usize::from(group)].rules.len());
         own.sum::<usize>() + hosts.map_or(0, |hosts| hosts.routed_count(event))
+    }
+
+    /// Returns this set and the built-in host rules that apply to `event`.
+    fn sets_for(&self, event: &domain::Event) -> impl Iterator<Item = &Self> {
+        let system = system_index(event).filter(|_| self.includes_host_rules);
+        std::iter::once(self).chain(system.map(|system| Self::host_rules(system)))
+    }
+
+    /// Returns the intent that the rule of a hit on `event` declares.
+    pub fn intent(&self, hit: &RuleHit, event: &domain::Event) -> Option<Intent> {
+        self.sets_for(event).find_map(|set| set.intents.get(&hit.id).copied())
+    }
+
+    /// Returns the hostile rules that match the start of a process of which only the program and
+    /// the command line are known.
+    pub fn judge_parent(&self, start: &domain::Event) -> Vec<RuleHit> {
+        let can_judge = |hit: &RuleHit| {
+            let mut rules = self.sets_for(start).flat_map(|set| &set.rules);
+            rules.find(|rule| rule.template.id == hit.id).is_some_and(|own| {
+                own.template.intent == Some(Intent::Hostile)
+                    && can_judge_parent(&own.rule.detection)
+            })
+        };
+
+        let mut hits = self.matches(&EventView::new(start, &WindowValues::default(), &[]));
+        hits.retain(can_judge);
+        hits
     }
 
     /// Returns the hits for one event, without correlations.

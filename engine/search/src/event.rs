@@ -6,7 +6,6 @@
 
 use crate::row::{KEYS, StoredRow, field_text};
 use crate::time::format_time;
-use detection::lineage::Lineage;
 use detection::summary::{abbreviate, is_described, summarize};
 use domain::Event;
 use domain::context::{added, logged};
@@ -98,7 +97,7 @@ impl FoundEvent {
 /// Summarizes an event. If its meaning is unknown, the summary quotes its data or its record.
 pub(crate) fn summary(view: &EventView<'_>) -> String {
     let event = view.event();
-    let mut line = summarize(event, &Lineage::default());
+    let mut line = summarize(event);
     if is_described(event) {
         return line;
     }

@@ -1,10 +1,11 @@
-//! Collects the steps of each finding, from which the HTML report draws its pictures.
+//! Collects the steps of each finding, from which the reports tell and draw attacks.
 //!
 //! A *match* is an event that triggered a rule or a model. An *outline* summarizes the matches of
 //! one finding.
 
 use actors::detection::observer::VerdictObserver;
 use detection::aggregation::MAX_OPEN_FINDINGS;
+use detection::processor::MatchSelection;
 use domain::timeline::{Match, Outline};
 use domain::{FindingId, Verdict, lock};
 use features::FeatureBatch;
@@ -13,12 +14,24 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 /// The outlines of a run's findings. It must be among the run's observers.
-#[derive(Default)]
-pub struct Outlines(Mutex<BTreeMap<FindingId, Outline>>);
+pub struct Outlines {
+    selection: MatchSelection,
+    outlines: Mutex<BTreeMap<FindingId, Outline>>,
+}
 
 impl Outlines {
+    /// Collects the steps of activities, which stories need.
+    pub fn of_activities() -> Self {
+        Self { selection: MatchSelection::Traced, outlines: Mutex::default() }
+    }
+
+    /// Collects all steps, which pictures need.
+    pub fn of_all_findings() -> Self {
+        Self { selection: MatchSelection::All, outlines: Mutex::default() }
+    }
+
     pub fn take(&self) -> BTreeMap<FindingId, Outline> {
-        std::mem::take(&mut lock(&self.0))
+        std::mem::take(&mut lock(&self.outlines))
     }
 }
 
@@ -27,12 +40,12 @@ impl Outlines {
 impl VerdictObserver for Outlines {
     fn on_verdicts(&self, _: &Arc<FeatureBatch>, _: &[Verdict], _: Duration) {}
 
-    fn wants_matches(&self) -> bool {
-        true
+    fn wanted_matches(&self) -> MatchSelection {
+        self.selection
     }
 
     fn on_matches(&self, matches: &[Match]) {
-        let mut outlines = lock(&self.0);
+        let mut outlines = lock(&self.outlines);
         for matched in matches {
             let Some(id) = matched.finding else { continue };
             // Only a run that follows its logs can have more findings than this.

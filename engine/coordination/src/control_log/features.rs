@@ -93,6 +93,7 @@ pub enum Feature {
     SettledIncidents,
     ManyProfileKeys,
     StateTombstones,
+    Activities,
 }
 
 impl Feature {
@@ -142,7 +143,8 @@ impl Feature {
             | Self::Tickets
             | Self::SettledIncidents
             | Self::ManyProfileKeys
-            | Self::StateTombstones => 5,
+            | Self::StateTombstones
+            | Self::Activities => 5,
         })
     }
 
@@ -201,6 +203,7 @@ impl fmt::Display for Feature {
             Self::SettledIncidents => "settled incidents",
             Self::ManyProfileKeys => "erasures of more than 96 profiles",
             Self::StateTombstones => "deletions from checkpoints",
+            Self::Activities => "process trees and logon sessions",
             Self::ManyUsers => "more than 256 users",
         })
     }

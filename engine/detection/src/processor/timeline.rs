@@ -7,8 +7,9 @@
 use super::{FinalizedBatch, VerdictProcessor};
 use crate::explain::truncate;
 use crate::summary::summarize;
+use domain::activity::Trace;
 use domain::timeline::{Cause, Match, Parties};
-use domain::{EventBatch, Example, FindingId, Verdict, VerdictSource};
+use domain::{EventBatch, Example, FindingId, SourceNames, Verdict, VerdictSource};
 use features::FeatureBatch;
 
 /// The events of one finding that are stored, besides its examples. This bounds the disk writes
@@ -20,8 +21,39 @@ const MAX_STORED_MATCHES: u64 = 10_000;
 pub struct WantedMatches {
     /// Whether to fill [`FinalizedBatch::stored_matches`].
     pub stored: bool,
-    /// Whether to fill [`FinalizedBatch::all_matches`].
-    pub all: bool,
+    /// The content of [`FinalizedBatch::observed_matches`].
+    pub observed: MatchSelection,
+}
+
+/// A selection of matches. Each includes those before it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum MatchSelection {
+    #[default]
+    None,
+    /// The events of activities.
+    Traced,
+    /// All rule matches and model alerts too, including those that are too weak for a finding.
+    All,
+}
+
+impl MatchSelection {
+    fn includes(self, is_traced: bool) -> bool {
+        self >= if is_traced { Self::Traced } else { Self::All }
+    }
+}
+
+/// Returns the part of a match that depends only on its event.
+pub(super) fn describe(batch: &EventBatch, row: u32, sources: &SourceNames) -> Match {
+    let event = &batch.events[row as usize];
+    Match {
+        time: event.time,
+        parties: Parties::of(event),
+        summary: truncate(&summarize(event)).to_owned(),
+        log: sources.get(batch.source_of(row)).unwrap_or_default(),
+        position: event.position,
+        record: String::from_utf8_lossy(batch.raw(event)).into_owned(),
+        ..Match::default()
+    }
 }
 
 /// The place of a flagged event in its finding.
@@ -39,10 +71,11 @@ impl VerdictProcessor {
         features: &FeatureBatch,
         verdict: &Verdict,
         membership: Option<Membership>,
+        trace: Option<Trace>,
         finalized: &mut FinalizedBatch,
     ) {
         let is_stored = membership.is_some_and(|membership| self.stores(membership));
-        if !is_stored && !self.wanted_matches.all {
+        if !is_stored && !self.wanted_matches.observed.includes(trace.is_some()) {
             return;
         }
 
@@ -56,8 +89,8 @@ impl VerdictProcessor {
         let matched = Match {
             finding: membership.map(|membership| membership.finding),
             causes: Cause::all_of(verdict, is_model_alert),
-            summary: truncate(&summarize(event, &self.lineage)).to_owned(),
-            ..self.locate(&features.batch, verdict.event)
+            trace: trace.map(Box::new),
+            ..describe(&features.batch, verdict.event, &self.sources)
         };
         self.publish(matched, is_stored, finalized);
     }
@@ -77,7 +110,7 @@ impl VerdictProcessor {
             causes: Cause::all_of(&alert.verdict, true),
             is_window: true,
             summary: alert.summary.clone(),
-            ..self.locate(batch, row)
+            ..describe(batch, row, &self.sources)
         };
         self.publish(matched, self.wanted_matches.stored, finalized);
     }
@@ -87,22 +120,9 @@ impl VerdictProcessor {
         self.wanted_matches.stored && (is_example || count() <= MAX_STORED_MATCHES)
     }
 
-    /// Returns the part of a match that depends only on its event.
-    fn locate(&self, batch: &EventBatch, row: u32) -> Match {
-        let event = &batch.events[row as usize];
-        Match {
-            time: event.time,
-            parties: Parties::of(event),
-            log: self.sources.get(batch.source_of(row)).unwrap_or_default(),
-            position: event.position,
-            record: String::from_utf8_lossy(batch.raw(event)).into_owned(),
-            ..Match::default()
-        }
-    }
-
-    fn publish(&self, matched: Match, is_stored: bool, finalized: &mut FinalizedBatch) {
-        if self.wanted_matches.all {
-            finalized.all_matches.push(matched.clone());
+    pub(super) fn publish(&self, matched: Match, is_stored: bool, finalized: &mut FinalizedBatch) {
+        if self.wanted_matches.observed.includes(matched.trace.is_some()) {
+            finalized.observed_matches.push(matched.clone());
         }
         if is_stored {
             finalized.stored_matches.push(matched.into_stored());

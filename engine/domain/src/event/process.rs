@@ -15,10 +15,6 @@ pub struct Process<'e> {
     pub user: &'e str,
     /// The integrity level, as logged.
     pub integrity: &'e str,
-    /// The process ID or GUID, unique on its host.
-    pub id: Option<&'e Value>,
-    /// The parent's process ID or GUID.
-    pub parent_id: Option<&'e Value>,
 }
 
 impl Event {
@@ -39,23 +35,12 @@ impl Event {
 
     fn process_fields(&self) -> Process<'_> {
         let logged = LoggedFields::of(self);
-        let (id, parent_id) = if logged.process_guid.is_some() {
-            (logged.process_guid, logged.parent_process_guid)
-        } else if logged.new_process_id.is_some() {
-            // `ProcessId` is the parent in the Security log, but the process itself in other logs.
-            (logged.new_process_id, logged.process_id)
-        } else {
-            (logged.process_id, logged.parent_process_id)
-        };
-
         Process {
             program: first_text([logged.image, logged.new_process_name]),
             command_line: first_text([logged.command_line]),
             parent: first_text([logged.parent_image, logged.parent_process_name]),
             user: self.user.as_deref().unwrap_or(""),
             integrity: first_text([logged.integrity_level, logged.mandatory_label]),
-            id,
-            parent_id,
         }
     }
 }
@@ -70,11 +55,6 @@ struct LoggedFields<'e> {
     integrity_level: Option<&'e Value>,
     mandatory_label: Option<&'e Value>,
     command_line: Option<&'e Value>,
-    process_guid: Option<&'e Value>,
-    parent_process_guid: Option<&'e Value>,
-    process_id: Option<&'e Value>,
-    parent_process_id: Option<&'e Value>,
-    new_process_id: Option<&'e Value>,
 }
 
 impl<'e> LoggedFields<'e> {
@@ -90,11 +70,6 @@ impl<'e> LoggedFields<'e> {
                 "IntegrityLevel" => &mut fields.integrity_level,
                 "MandatoryLabel" => &mut fields.mandatory_label,
                 "CommandLine" => &mut fields.command_line,
-                "ProcessGuid" => &mut fields.process_guid,
-                "ParentProcessGuid" => &mut fields.parent_process_guid,
-                "ProcessId" => &mut fields.process_id,
-                "ParentProcessId" => &mut fields.parent_process_id,
-                "NewProcessId" => &mut fields.new_process_id,
                 _ => continue,
             };
             *field = Some(value);

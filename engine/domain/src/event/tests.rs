@@ -45,7 +45,6 @@ fn sysmon_and_security_log_yield_same_process() {
     assert_eq!(sysmon.process(), security.process());
     let process = sysmon.process().unwrap();
     assert_eq!((process.program, process.parent), ("a.exe", "p.exe"));
-    assert_eq!(process.parent_id, Some(&Value::Text("3".into())));
     assert_eq!(started(&[("Image", "a.exe")]).process(), None);
 }
 

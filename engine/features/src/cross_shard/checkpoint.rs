@@ -34,6 +34,7 @@ impl CrossShardState {
         append_changed(&mut self.logon_histories, &mut entries);
         append_changed(&mut self.principals, &mut entries);
         append_changed(&mut self.principal_windows, &mut entries);
+        append_changed(&mut self.workload_keys, &mut entries);
         append_changed(&mut self.novelty, &mut entries);
         append_changed(&mut self.sites, &mut entries);
         append_changed(&mut self.prevalences, &mut entries);
@@ -63,6 +64,7 @@ impl CrossShardState {
             StateKind::FloodMeter => *self.flood_meters.touch(key) = decode_entry(entry)?,
             StateKind::WatchedNetwork => *self.watched_networks.touch(key) = decode_entry(entry)?,
             StateKind::LogonHistory => *self.logon_histories.touch(key) = decode_entry(entry)?,
+            StateKind::WorkloadKey => *self.workload_keys.touch(key) = decode_entry(entry)?,
             StateKind::PrincipalWindows => {
                 *self.principal_windows.touch(key) = decode_entry(entry)?
             }

@@ -161,7 +161,7 @@ fn text_hash(text: &str) -> u64 {
 
 /// Returns a hash of the source's /16 or, in IPv6, /32, which is wide enough to outlast a dynamic
 /// address.
-fn network_hash(event: &Event) -> Option<u64> {
+pub(super) fn network_hash(event: &Event) -> Option<u64> {
     match event.src.as_ref()?.host {
         Host::Ip(IpAddr::V4(address)) => Some(mix64(u64::from(address.to_bits() >> 16))),
         // Bit 32 keeps these prefixes apart from those of IPv4.

@@ -12,10 +12,11 @@ use super::intrusions::SOURCE_SECS;
 use domain::entity::Entity;
 use domain::limits::REPLICATED_INDICATORS;
 use domain::targets::{replicated_targets, target_account};
-use domain::{Filings, Finding, FindingClass, FindingId, Severity, Timestamp};
-use rules::pack;
+use domain::{Filings, Finding, FindingClass, FindingId, Severity, Text, Timestamp};
+use rules::{Chains, pack};
 use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
+use std::sync::Arc;
 
 /// The severity of a background incident.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -56,7 +57,7 @@ const fn is_probing(class: FindingClass) -> bool {
     matches!(class, FindingClass::Scan | FindingClass::BruteForce)
 }
 
-/// Returns whether a rule reports no more than an attempt. That is unknown for a custom rule.
+/// Returns whether a rule reports no more than an attempt. That is unknown for an added rule.
 fn is_attempt_rule(title: &str) -> bool {
     pack::summary(title).is_some_and(|rule| {
         let is_harmless = rule.level < Severity::Medium || rule.class.is_some_and(is_probing);
@@ -66,6 +67,11 @@ fn is_attempt_rule(title: &str) -> bool {
 
 /// Returns whether a finding, taken by itself, is failed guessing or scanning from outside.
 pub fn is_attempt(finding: &Finding) -> bool {
+    is_attempt_despite(finding, &BTreeSet::new())
+}
+
+/// Like [`is_attempt`], but disregards the added rules with these titles, which are below Medium.
+pub(crate) fn is_attempt_despite(finding: &Finding, minor_rules: &BTreeSet<Text>) -> bool {
     let is_from_outside = || {
         super::is_external_source(finding, &Filings::new())
             || finding.entity.crowd_target().is_some()
@@ -80,7 +86,8 @@ pub fn is_attempt(finding: &Finding) -> bool {
     // An account is recorded as a target only if a guess succeeded.
     let has_logon = replicated_targets(finding).any(|target| target_account(target).is_some());
 
-    are_rules_known && rules.keys().all(|title| is_attempt_rule(title)) && !has_logon
+    let is_harmless = |title: &Text| is_attempt_rule(title) || minor_rules.contains(title);
+    are_rules_known && rules.keys().all(is_harmless) && !has_logon
 }
 
 /// Returns whether a finding shows that its source is more than a passing scanner: it knows real
@@ -121,6 +128,7 @@ impl<'a> Sightings<'a> {
 pub(super) struct Background {
     /// Whether a finding is background, for those where `is_attempt` gives the wrong answer.
     overrides: BTreeMap<FindingId, bool>,
+    minor_rules: Arc<BTreeSet<Text>>,
 }
 
 impl Background {
@@ -128,8 +136,10 @@ impl Background {
     pub(super) fn new(
         findings: &[&Finding],
         filings: &Filings,
+        added: &Chains,
         is_involved: impl Fn(FindingId) -> bool,
     ) -> Self {
+        let is_attempt = |finding: &Finding| is_attempt_despite(finding, &added.minor_rules);
         let is_external = |finding: &Finding| super::is_external_source(finding, filings);
         let attempts = Sightings::new(findings, is_attempt);
         let singled_out =
@@ -147,11 +157,12 @@ impl Background {
                 overrides.insert(finding.id, in_context);
             }
         }
-        Self { overrides }
+        Self { overrides, minor_rules: Arc::clone(&added.minor_rules) }
     }
 
     pub(super) fn contains(&self, finding: &Finding) -> bool {
-        self.overrides.get(&finding.id).copied().unwrap_or_else(|| is_attempt(finding))
+        let by_itself = || is_attempt_despite(finding, &self.minor_rules);
+        self.overrides.get(&finding.id).copied().unwrap_or_else(by_itself)
     }
 
     pub(super) fn override_of(&self, finding: FindingId) -> Option<bool> {

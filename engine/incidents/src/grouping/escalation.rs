@@ -1,5 +1,5 @@
-//! Escalates findings that are part of an attack chain, a cascade or a slow intrusion, and
-//! records which belong to an intruder and which to the background.
+//! Escalates findings that are part of a confirmed activity, an attack chain, a cascade or a slow
+//! intrusion, and records which belong to an intruder and which to the background.
 //!
 //! Escalations are derived and never stored. Leaving out a finding, as a false positive label does,
 //! therefore takes back everything that it caused, and all nodes agree without coordination.
@@ -10,6 +10,7 @@
 //! name, whichever log reported it. *Precedence* orders incidents of equal severity.
 
 use super::background::{Background, BackgroundSeverity};
+use super::connections::{self, Connection, Connections};
 use super::intrusions::{Intrusions, Precedence};
 use super::subjects::{Names, Subjects};
 use super::{cascade, weak_signals};
@@ -35,7 +36,7 @@ pub struct Escalation {
     pub chain: Option<Text>,
 }
 
-/// A finding with the severity that a chain, the cascade or weak signals give it.
+/// A finding with the severity that other findings give it.
 pub(super) struct RaisedFinding<'a> {
     pub finding: &'a Finding,
     pub severity: Severity,
@@ -47,6 +48,7 @@ pub(super) struct RaisedFinding<'a> {
 pub(crate) struct Judgement<'a> {
     escalation: Option<&'a Escalation>,
     chain_end: Option<FindingId>,
+    connection: Option<Connection>,
     intruder: Option<&'a Entity>,
     precedence: Option<Precedence>,
     is_background: Option<bool>,
@@ -74,14 +76,15 @@ pub struct Escalations {
     /// The last step of the chain that each finding is part of. A last step maps to itself, unless
     /// it is also an earlier step of another chain.
     chain_ends: BTreeMap<FindingId, FindingId>,
+    pub(super) connections: Connections,
     pub(super) intrusions: Intrusions,
     pub(super) background: Background,
     pub background_severity: BackgroundSeverity,
 }
 
 impl Escalations {
-    /// Evaluates the built-in and the `custom` chains, the cascade and the weak signals. They do
-    /// not add up: a finding has the highest severity that one of them gives it.
+    /// Evaluates the built-in and the `custom` chains, the activities, the cascade and the weak
+    /// signals. They do not add up: a finding has the highest severity that one of them gives it.
     pub fn new(findings: &[&Finding], filings: &Filings, custom: &Chains, benign: &Benign) -> Self {
         let mut findings = findings.to_vec();
         findings.retain(|finding| !benign.false_positives.contains(&finding.id));
@@ -93,16 +96,28 @@ impl Escalations {
         for chains in [Chains::built_in(), custom] {
             escalations.add_chains(chains, &findings, &subjects, filings, benign);
         }
+        let (connections, connected) =
+            Connections::new(&findings, subjects, &|id| benign.contains(id));
+        escalations.connections = connections;
         let cascades = cascade::escalate(&findings, &subjects, &|id| benign.contains(id));
         let weak = weak_signals::escalate(&findings, &subjects, filings, &|id| benign.contains(id));
-        for raised in cascades.into_iter().chain(weak) {
+        for raised in connected.into_iter().chain(cascades).chain(weak) {
             escalations.raise(raised, None);
         }
 
         escalations.intrusions = Intrusions::new(&findings, &subjects, filings);
+        for &finding in &findings {
+            let severity = connections::full_severity(finding, subjects);
+            if severity > finding.severity && escalations.intrusions.intruder(finding.id).is_some()
+            {
+                let reason = "The events followed a hostile logon.".to_owned();
+                escalations.raise(RaisedFinding { finding, severity, reason }, None);
+            }
+        }
+
         let is_involved =
             |id| escalations.involves(id) || escalations.intrusions.intruder(id).is_some();
-        escalations.background = Background::new(&findings, filings, is_involved);
+        escalations.background = Background::new(&findings, filings, custom, is_involved);
         Self { names, ..escalations }
     }
 
@@ -111,6 +126,7 @@ impl Escalations {
         Judgement {
             escalation: self.get(id),
             chain_end: self.chain_end(id),
+            connection: self.connections.get(id),
             intruder: self.intrusions.intruder(id),
             precedence: self.intrusions.precedence(id),
             is_background: self.background.override_of(id),
@@ -120,6 +136,15 @@ impl Escalations {
     /// Returns a finding's severity after escalation.
     pub fn severity(&self, finding: &Finding) -> Severity {
         self.get(finding.id).map_or(finding.severity, |escalation| escalation.severity)
+    }
+
+    /// Returns whether a finding's cause is known, and is not known to be an attacker. Such a
+    /// finding says nothing about the others on its host.
+    pub(super) fn stands_alone(&self, finding: &Finding, filings: &Filings) -> bool {
+        let subjects = Subjects { names: &self.names, filings };
+        connections::observations(finding, subjects).any(|own| own.activity.is_some())
+            && self.intrusions.intruder(finding.id).is_none()
+            && !self.connections.get(finding.id).is_some_and(|own| own.is_hostile)
     }
 
     pub fn is_background(&self, finding: &Finding) -> bool {
@@ -136,6 +161,8 @@ impl Escalations {
         let of_finding = |finding: &Finding| {
             if let Some(precedence) = self.intrusions.precedence(finding.id) {
                 precedence
+            } else if self.connections.get(finding.id).is_some_and(|own| own.is_hostile) {
+                Precedence::Intrusion
             } else if self.is_demoted(finding) {
                 Precedence::Background
             } else {

@@ -50,7 +50,7 @@ pub enum Precedence {
     Background,
     #[default]
     Ordinary,
-    /// An attacker has logged on.
+    /// An attacker has logged on, or runs a program.
     Intrusion,
     /// An attacker has logged on from an internal host, and so already controls that one too.
     InternalIntrusion,

@@ -1,12 +1,13 @@
-//! Joins groups with different keys that are about one identity or one attack chain.
+//! Joins groups with different keys that are about one identity, attack chain or intrusion.
 //!
 //! A *group* holds the findings of one future incident, which have its *key* in common. An
 //! *attack chain* is a sequence of findings, its *steps*, that matches a correlation rule.
 
 use super::subjects::Subjects;
 use super::{Escalations, FindingGroup, IncidentKey};
+use domain::activity::CONFIRMATION_SECS;
 use domain::entity::Entity;
-use domain::{Finding, Host};
+use domain::{Finding, FindingId, Host};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the host or account of a group that is about one.
@@ -91,6 +92,53 @@ pub(super) fn join_chains<'a>(
                 .and_then(|end| destinations.get(&end))
                 .unwrap_or(&index);
             groups[*destination].findings.push(finding);
+        }
+    }
+
+    groups.retain(|group| !group.findings.is_empty());
+    groups
+}
+
+/// Returns the index of the group that receives a component: the intrusion from outside that it is
+/// part of, or else the group in which it began.
+fn home_of(groups: &[FindingGroup<'_>], members: &[(usize, &Finding)]) -> Option<usize> {
+    let rank = |(index, finding): &&(usize, &Finding)| {
+        let is_intrusion = matches!(groups[*index].key, IncidentKey::Intrusion(_));
+        (!is_intrusion, finding.first_seen, finding.id)
+    };
+    members.iter().min_by_key(rank).map(|(index, _)| *index)
+}
+
+/// Joins the groups that share a component of confirmed activities. The other findings about a host
+/// or account follow if they are within a day of its part in the intrusion.
+pub(super) fn join_connections<'a>(
+    mut groups: Vec<FindingGroup<'a>>,
+    escalations: &Escalations,
+) -> Vec<FindingGroup<'a>> {
+    // The members of each component, by its first finding, and the group that each is in now.
+    let mut components = BTreeMap::<FindingId, Vec<&Finding>>::new();
+    let mut places = BTreeMap::<FindingId, usize>::new();
+    for (index, group) in groups.iter().enumerate() {
+        if !matches!(group.key, IncidentKey::Internal(_) | IncidentKey::Intrusion(_)) {
+            continue;
+        }
+        for &finding in &group.findings {
+            let Some(connection) = escalations.connections.get(finding.id) else { continue };
+            components.entry(connection.first).or_default().push(finding);
+            places.insert(finding.id, index);
+        }
+    }
+
+    for component in components.values() {
+        let members: Vec<_> = component.iter().map(|&own| (places[&own.id], own)).collect();
+        let Some(home) = home_of(&groups, &members) else { continue };
+        for &(index, member) in members.iter().filter(|(index, _)| *index != home) {
+            let is_near = |finding: &mut &Finding| {
+                finding.first_seen.since(member.first_seen).abs() <= CONFIRMATION_SECS
+            };
+            let moved: Vec<&Finding> = groups[index].findings.extract_if(.., is_near).collect();
+            places.extend(moved.iter().map(|finding| (finding.id, home)));
+            groups[home].findings.extend(moved);
         }
     }
 

@@ -4,9 +4,11 @@
 //! about one identity then combine into a party. Only a *significant* finding, which is classified
 //! and at least of medium severity, makes a victim or accuses anyone but its own source.
 
+use super::connections::observations;
 use super::intrusions::logged_on_accounts;
 use super::subjects::{Subjects, target_hosts};
 use super::{ClassFamily, is_external_source, is_self_reported, named_victim};
+use domain::activity::{Reach, Weight};
 use domain::entity::Entity;
 use domain::party::{PartyKind, Role};
 use domain::targets::{replicated_targets, target_call, target_host};
@@ -129,6 +131,7 @@ impl<'a> Claims<'a> {
         }
 
         self.add_origins(TermKind::Origin);
+        self.add_execution_targets();
         if !self.is_probing() {
             for name in self.terms(TermKind::Principal) {
                 self.add_account(Role::Compromised, name);
@@ -181,6 +184,19 @@ impl<'a> Claims<'a> {
             && (self.finding.class == FindingClass::LateralMovement
                 || (is_only_target && self.has_logon()));
         self.add_targets(if were_all_reached { Role::Victim } else { Role::Target });
+    }
+
+    /// Adds the hosts on which a hostile activity has run a program. Their logs may be missing.
+    fn add_execution_targets(&mut self) {
+        let hostile: Vec<_> = observations(self.finding, self.subjects)
+            .filter(|observation| observation.weight == Weight::Hostile)
+            .filter_map(|observation| observation.activity)
+            .collect();
+        for reach in self.terms(TermKind::Reach).filter_map(Reach::parse) {
+            if reach.is_execution && hostile.contains(&reach.activity) {
+                self.add_host(Role::Victim, &Host::parse(&reach.host));
+            }
+        }
     }
 
     fn add_targets(&mut self, role: Role) {

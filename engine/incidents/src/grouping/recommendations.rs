@@ -19,15 +19,18 @@ use std::sync::LazyLock;
 /// The most steps for an incident. More would not be read.
 const MAX_STEPS: usize = 9;
 
-/// Returns the steps for all of a group's findings, one sentence each.
+/// Returns the steps for all of a group's findings, one sentence each. Those for the `worst_step`
+/// of a confirmed activity come first.
 ///
 /// Scores and counts differ between `detect` and a cluster, so the advice does not depend on them.
 pub(super) fn advice(
     group: &FindingGroup<'_>,
     has_hostile_logon: bool,
+    worst_step: Option<&Finding>,
     filings: &Filings,
 ) -> Vec<&'static str> {
-    let leaders = leading_findings(&group.findings);
+    let mut leaders = leading_findings(&group.findings);
+    leaders.sort_by_key(|finding| worst_step.is_none_or(|worst| worst.class != finding.class));
     let Some(&main) = leaders.first() else { return Vec::new() };
     let is_guessing = |finding: &&Finding| finding.class == FindingClass::BruteForce;
     let is_background = matches!(group.key, IncidentKey::Background { .. });
@@ -42,8 +45,9 @@ pub(super) fn advice(
     let significant: Vec<&Finding> =
         leaders.iter().copied().filter(|finding| is_significant(finding)).collect();
     let is_proven = has_hostile_logon && !significant.is_empty();
+    let is_serious = significant.iter().any(|finding| finding.severity >= Severity::High);
     let is_corroborated =
-        significant.len() > 1 && main.severity >= Severity::High && is_internal(main);
+        (significant.len() > 1 || worst_step.is_some()) && is_serious && is_internal(main);
 
     let mut all = Vec::new();
     if is_proven || is_corroborated {

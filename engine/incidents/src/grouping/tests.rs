@@ -318,7 +318,7 @@ proptest! {
         let host = "10.9.9.9";
         let at = |ts: &[Finding]| {
             let refs: Vec<&Finding> = ts.iter().collect();
-            severity(&IncidentKey::Internal(entity(host)), &refs)
+            severity(&IncidentKey::Internal(entity(host)), &refs, |_| false)
         };
         let before = at(&findings);
         let mut more = findings.clone();

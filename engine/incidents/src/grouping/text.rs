@@ -371,9 +371,29 @@ fn break_in_title(findings: &[&Finding], filings: &Filings) -> Option<String> {
     Some(with_detail(title, &source.map_or(String::new(), |source| format!(" from {source}"))))
 }
 
-/// Returns a title of at most [`MAX_TITLE_CHARS`]. `actors` are the group's entities.
-pub(super) fn title(group: &FindingGroup<'_>, actors: &[Actor<'_>], filings: &Filings) -> String {
+/// Returns the title for a confirmed intrusion, which names its most harmful step.
+fn confirmed_title(worst_step: &Finding, filings: &Filings) -> String {
+    let activity = worst_activity(&[worst_step], filings);
+    let title = about(&worst_step.entity, &format!(" is likely compromised: {activity}"));
+    if fits(&title) && worst_step.severity >= Severity::High {
+        title
+    } else {
+        about(&worst_step.entity, &format!(": {activity}"))
+    }
+}
+
+/// Returns a title of at most [`MAX_TITLE_CHARS`]. `actors` are the group's entities, and
+/// `worst_step` is the most harmful finding of a confirmed activity.
+pub(super) fn title(
+    group: &FindingGroup<'_>,
+    actors: &[Actor<'_>],
+    worst_step: Option<&Finding>,
+    filings: &Filings,
+) -> String {
+    // The title of an intrusion from outside names its source.
+    let worst_step = worst_step.filter(|_| matches!(group.key, IncidentKey::Internal(_)));
     let title = break_in_title(&group.findings, filings)
+        .or_else(|| Some(confirmed_title(worst_step?, filings)))
         .unwrap_or_else(|| activity(group, actors, filings));
 
     // Many rules end with examples in parentheses, which a title can do without.

@@ -1,10 +1,13 @@
 //! Finds slow intrusions: weak signals of several tactics on one host or account within a week.
 //!
 //! A *subject* is a host or account under its canonical name. Its evidence consists of findings of
-//! low severity and of *signals*: model scores just below the alert threshold.
+//! low severity and of *signals*: model scores just below the alert threshold. On a host whose logs
+//! show causes, only the findings of one activity add up.
 
+use super::connections::observations;
 use super::escalation::RaisedFinding;
 use super::subjects::Subjects;
+use domain::activity::ActivityId;
 use domain::entity::Entity;
 use domain::technique::class_tactic;
 use domain::{Filings, Finding, FindingId, Severity, Timestamp};
@@ -37,12 +40,19 @@ struct Evidence<'a> {
     time: Timestamp,
     tactic: &'static str,
     finding: Option<&'a Finding>,
+    /// The activity of a finding about a host.
+    activity: Option<ActivityId>,
 }
 
 impl Evidence<'_> {
     /// Returns whether both have the same tactic, and are both findings or both scores.
     fn is_same_kind(&self, other: &Self) -> bool {
         self.tactic == other.tactic && self.finding.is_some() == other.finding.is_some()
+    }
+
+    /// Returns whether the logs show that both have different causes.
+    fn is_unrelated_to(&self, other: &Self) -> bool {
+        self.activity.zip(other.activity).is_some_and(|(own, other)| own != other)
     }
 }
 
@@ -70,7 +80,7 @@ pub(super) fn escalate<'a>(
             && let Some(history) = by_subject.get_mut(&subjects.of_signal(id, signal))
             && let Some(tactic) = class_tactic(signal.class)
         {
-            history.push(Evidence { time: signal.time, tactic, finding: None });
+            history.push(Evidence { time: signal.time, tactic, finding: None, activity: None });
         }
     }
 
@@ -86,7 +96,7 @@ pub(super) fn escalate<'a>(
             window.push_back(evidence);
 
             if evidence.time.since(start) >= WARM_UP_SECS
-                && let Some(raised) = raise_latest(&subject, &window)
+                && let Some(raised) = raise_latest(&subject, &related_to_latest(&window))
             {
                 escalated.insert(raised.finding.id, raised);
             }
@@ -95,11 +105,15 @@ pub(super) fn escalate<'a>(
     escalated.into_values().collect()
 }
 
+/// Returns the evidence that may have the same cause as the latest activity in `window`.
+fn related_to_latest<'w, 'a>(window: &VecDeque<&'w Evidence<'a>>) -> Vec<&'w Evidence<'a>> {
+    let latest = window.iter().rfind(|evidence| evidence.activity.is_some());
+    let is_related = |own: &&Evidence<'_>| !latest.is_some_and(|last| last.is_unrelated_to(own));
+    window.iter().copied().filter(is_related).collect()
+}
+
 /// Raises the latest finding in a week of evidence, if that shows enough tactics.
-fn raise_latest<'a>(
-    subject: &Entity,
-    window: &VecDeque<&Evidence<'a>>,
-) -> Option<RaisedFinding<'a>> {
+fn raise_latest<'a>(subject: &Entity, window: &[&Evidence<'a>]) -> Option<RaisedFinding<'a>> {
     let mut seen = BTreeSet::new();
     let tactics: Vec<&str> = window
         .iter()
@@ -156,7 +170,9 @@ fn unusual_findings<'a>(
         let is_administrator =
             recurring.get(&subject).is_some_and(|tactics| tactics.len() >= ADMIN_TACTICS);
         if is_unusual && !is_administrator && !is_benign(finding.id) {
-            let evidence = Evidence { time, tactic, finding: Some(finding) };
+            let activity = observations(finding, *subjects).find_map(|own| own.activity);
+            let activity = activity.filter(|_| matches!(subject, Entity::Host(_)));
+            let evidence = Evidence { time, tactic, finding: Some(finding), activity };
             by_subject.entry(subject).or_default().push(evidence);
         }
     }

@@ -14,7 +14,7 @@ const BASE64: &[Modifier] = &[Modifier::Base64, Modifier::Base64Offset];
 const UTF16: &[Modifier] = &[Modifier::Wide, Modifier::Utf16, Modifier::Utf16be];
 const POSITIONS: &[Modifier] = &[Modifier::Contains, Modifier::StartsWith, Modifier::EndsWith];
 
-/// Returns the items that together match what `item` says.
+/// Returns the items that together have the meaning of `item`.
 pub(super) fn apply(mut item: DetectionItem) -> Result<Vec<DetectionItem>, Error> {
     let count = |wanted: &[Modifier]| {
         item.field.modifiers.iter().filter(|modifier| wanted.contains(modifier)).count()

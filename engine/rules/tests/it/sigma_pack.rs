@@ -56,6 +56,33 @@ fn every_rule_is_complete() {
 }
 
 #[test]
+fn every_host_and_cloud_rule_declares_its_intent() {
+    let directories = ["agents/", "cloud/", "identity/", "linux/", "windows/"];
+    let mut checked = 0;
+    for (file, yaml) in built_in::rules() {
+        if !directories.iter().any(|directory| file.contains(directory)) {
+            continue;
+        }
+        let parsed = parse_sigma_yaml(yaml).unwrap();
+        let rules = parsed.rules.iter().map(|rule| (&rule.title, &rule.tags));
+        let correlations = parsed.correlations.iter().map(|rule| (&rule.title, &rule.tags));
+
+        for (title, tags) in rules.chain(correlations) {
+            let has = |name: &str| tags.iter().any(|tag| tag == name);
+            // The alerts of other products are about anything.
+            if has("watchfire.signature") {
+                continue;
+            }
+            assert_ne!(has("watchfire.hostile"), has("watchfire.dual-use"), "{title}");
+            let is_reported = summary(title).unwrap().level >= domain::Severity::Medium;
+            assert!(is_reported || !has("watchfire.hostile"), "{title}: hostile, but minor");
+            checked += 1;
+        }
+    }
+    assert!(checked > 500, "{checked}");
+}
+
+#[test]
 fn previous_titles_lead_to_exactly_one_rule() {
     let set = RuleSet::built_in();
     let titles: BTreeSet<&str> = set.rules().map(|rule| rule.title).collect();

@@ -146,6 +146,8 @@ impl<'a> Values<'a> {
                 TermKind::Key => self.add(&[], text, None),
                 // Names that only stand for each other are found through the incident's parties.
                 TermKind::Synonym => {}
+                // These terms are records for the grouping, and not names.
+                TermKind::Activity | TermKind::Reach => {}
                 TermKind::Alias => self.add(OWN_HOST, text, text.parse().ok()),
                 TermKind::Peer | TermKind::Origin => self.add(&[], text, text.parse().ok()),
                 TermKind::Domain => self.add(&[Field::Domain], text, text.parse().ok()),

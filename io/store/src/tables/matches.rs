@@ -19,8 +19,14 @@ pub(crate) const TABLE: TableDefinition<Key, &[u8]> = TableDefinition::new("matc
 pub(crate) const ORDER: TableDefinition<u64, u128> = TableDefinition::new("matches_order");
 pub const VERSION: u8 = 1;
 
+/// The version of a match that is followed by its trace.
+const TRACED_VERSION: u8 = 2;
+
 /// The first events of a finding that its outline reads, besides those of its examples.
 const OUTLINED_MATCHES: usize = 64;
+
+/// The same for a finding in a confirmed activity, each of whose commands is a step.
+const OUTLINED_CONFIRMED_MATCHES: usize = 1_024;
 
 type Matches = Box<dyn Iterator<Item = Result<Match>>>;
 
@@ -37,8 +43,21 @@ const fn all_keys(id: FindingId) -> RangeInclusive<Key> {
     keys_from(id, Timestamp::from_micros(i64::MIN), 0)
 }
 
+fn encode(finding: FindingId, matched: &Match) -> Result<Vec<u8>> {
+    let key = finding.0.to_le_bytes();
+    match &matched.trace {
+        Some(trace) => record::seal(TRACED_VERSION, &key, &(matched, trace)),
+        None => record::seal(VERSION, &key, matched),
+    }
+}
+
 fn decode(finding: u128, stored: &[u8]) -> Result<Match> {
-    record::open("matches", VERSION, &finding.to_le_bytes(), stored)
+    let key = finding.to_le_bytes();
+    if stored.first() == Some(&VERSION) {
+        return record::open("matches", VERSION, &key, stored);
+    }
+    let (matched, trace) = record::open("matches", TRACED_VERSION, &key, stored)?;
+    Ok(Match { trace: Some(trace), ..matched })
 }
 
 /// Writes matches, and evicts the oldest timelines until at most `capacity` matches remain.
@@ -54,8 +73,7 @@ pub(crate) fn write(txn: &WriteTransaction, matches: &[Match], capacity: u64) ->
             order.insert(next, id.0)?;
         }
         for matched in run {
-            let sealed = record::seal(VERSION, &id.0.to_le_bytes(), matched)?;
-            table.insert(table_key(id, matched.key()), sealed.as_slice())?;
+            table.insert(table_key(id, matched.key()), encode(id, matched)?.as_slice())?;
         }
     }
 
@@ -143,11 +161,18 @@ impl StoreView {
     }
 
     /// Returns the distinct steps of a finding, without reading all of its events.
-    /// A step is the first event of one rule among the same parties.
     pub fn outline(&self, id: FindingId) -> Result<Outline> {
         let mut outline = Outline::default();
-        for matched in self.timeline(id, all_keys(id))?.take(OUTLINED_MATCHES) {
-            outline.add(&matched?);
+        let mut limit = OUTLINED_MATCHES;
+        for (matched, count) in self.timeline(id, all_keys(id))?.zip(1..) {
+            let matched = matched?;
+            outline.add(&matched);
+            if matched.trace.is_some_and(|trace| trace.is_confirmed) {
+                limit = OUTLINED_CONFIRMED_MATCHES;
+            }
+            if count == limit {
+                break;
+            }
         }
 
         // A rule may first match after those events. Every rule has an example, which locates one
@@ -196,6 +221,8 @@ impl StoreView {
 mod tests {
     use super::*;
     use crate::{Commit, Store};
+    use domain::activity::{Action, Trace};
+    use domain::timeline::Cause;
     use redb::backends::InMemoryBackend;
 
     fn event(finding: u128, micros: i64) -> Match {
@@ -228,6 +255,22 @@ mod tests {
         }
         commit.matches.sort_by_key(Match::key);
         assert_eq!(read, commit.matches);
+    }
+
+    #[test]
+    fn outline_of_a_confirmed_activity_has_all_of_its_commands() {
+        let command = |number: i64| {
+            let action = Action::Command { program: "net".into(), line: format!("net {number}") };
+            let trace = Trace { is_confirmed: true, action, ..Trace::default() };
+            Match { causes: vec![Cause::related()], trace: Some(trace.into()), ..event(1, number) }
+        };
+        let commit = Commit { matches: (0..200).map(command).collect(), ..Commit::default() };
+        let store = Store::with_backend(InMemoryBackend::new()).unwrap();
+        store.commit(&commit).unwrap();
+
+        let steps = store.view().unwrap().outline(FindingId(1)).unwrap().steps;
+        assert_eq!(steps.len(), 200);
+        assert_eq!(steps[199].trace, commit.matches[199].trace);
     }
 
     #[test]

@@ -25,6 +25,7 @@ use models::calibration::Budget;
 use pipeline::explanation::{DEFAULT_BUDGET, ExplainOptions, ExplainedVerdict, explain};
 use pipeline::findings::FindingRef;
 use pipeline::labels::{self, LabelEffect};
+use report::IncidentEvidence;
 use report::evidence::add_techniques;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -149,24 +150,27 @@ impl FindingSource {
     /// Returns the incident that contains an open finding, with its stored examples.
     pub async fn incident_of(&self, id: FindingId) -> Result<Option<IncidentEvidence>, Error> {
         let all = self.incidents().await?;
-        let Some(mut incident) = all.into_iter().find(|incident| incident.findings.contains(&id))
-        else {
-            return Ok(None);
-        };
-        let examples = self.add_evidence(&mut incident).await?;
-        Ok(Some(IncidentEvidence { incident, examples }))
+        match all.into_iter().find(|incident| incident.findings.contains(&id)) {
+            Some(incident) => self.with_evidence(incident).await.map(Some),
+            None => Ok(None),
+        }
     }
 
-    /// Returns the examples of an incident's most severe findings, and adds their techniques to it.
-    pub async fn add_evidence(&self, incident: &mut Incident) -> Result<Vec<Example>, Error> {
-        let mut examples = Vec::new();
+    /// Fetches the evidence of an incident's most severe findings, and adds their techniques to it.
+    pub async fn with_evidence(&self, mut incident: Incident) -> Result<IncidentEvidence, Error> {
         // Fetch concurrently, so that an unreachable node costs only one timeout.
         let detailed = incident.findings.iter().take(MAX_DETAILED_FINDINGS);
-        for response in join_all(detailed.map(|id| self.examples(*id))).await {
+        let (responses, attack) = tokio::join!(
+            join_all(detailed.map(|id| self.examples(*id))),
+            self.attack_steps(&incident.findings),
+        );
+
+        let mut examples = Vec::new();
+        for response in responses {
             examples.extend(response?.found);
         }
-        add_techniques(incident, examples.iter());
-        Ok(examples)
+        add_techniques(&mut incident, examples.iter());
+        Ok(IncidentEvidence { incident, examples, steps: attack?.steps })
     }
 
     /// Returns a finding's stored examples, and the names of the nodes that did not respond.
@@ -348,12 +352,6 @@ pub fn group_incidents<'a>(
 pub struct ServedFinding {
     pub node: String,
     pub record: ReplicatedFinding,
-}
-
-/// An incident, with the stored example events of its most severe findings.
-pub struct IncidentEvidence {
-    pub incident: Incident,
-    pub examples: Vec<Example>,
 }
 
 /// A finding that a triage update could not change.

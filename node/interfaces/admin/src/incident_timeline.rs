@@ -1,15 +1,15 @@
 //! Reads the timeline of an incident. Each node holds the events that it has analyzed.
 //!
 //! A *match* is an event on which a rule or a model alerted, and its key orders it by time. The
-//! export merges the nodes' pages of matches into one file. *Steps* are the matches from which the
-//! picture of an attack is drawn.
+//! export merges the nodes' pages of matches into one file. *Steps* are the matches from which an
+//! attack is told and drawn.
 
 use super::findings::EXAMPLES_TIMEOUT;
 use super::{Error, FindingSource, NodeClient};
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Timestamp};
 use formatting::{list, number};
-use incident_service::limits::{MAX_TIMELINE_FINDINGS, TIMELINE_PAGE_BYTES};
+use incident_service::limits::{MAX_STEPS, MAX_TIMELINE_FINDINGS, TIMELINE_PAGE_BYTES};
 use incidents::IncidentId;
 use report::timeline_file::TimelineFormat;
 use std::collections::{BTreeMap, BTreeSet};
@@ -52,7 +52,7 @@ impl FindingSource {
             }
         };
         let fetch = |node: NodeClient| {
-            let findings = findings.to_vec();
+            let findings = findings.iter().copied().take(MAX_STEPS).collect();
             async move {
                 let response = timeout(EXAMPLES_TIMEOUT, node.incidents().steps(findings)).await;
                 Ok(response.map_err(|elapsed| Error::Unexpected(elapsed.to_string()))??)
@@ -177,7 +177,7 @@ impl TimelineExport {
             // An event that also raised the alert of a window (an entity's recent activity) has a
             // second match, which sorts right after the first. Findings count that event once.
             let is_counted = self.last_written == Some(MatchKey { is_window: false, ..key });
-            self.written_events += u64::from(!is_counted);
+            self.written_events += u64::from(!is_counted && !matched.is_related());
             self.last_written = Some(key);
             self.last_seen = self.last_seen.max(key.time);
             self.format.write_match(&mut out, matched, &incident)?;

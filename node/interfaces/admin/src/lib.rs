@@ -81,8 +81,8 @@ pub use exceptions::{
     check_conditions, now, validate_exception,
 };
 pub use findings::{
-    FailedUpdate, FindingSource, IncidentEvidence, ServedFinding, TriageResult, assignee,
-    group_incidents, id_ranges, incidents, label_of,
+    FailedUpdate, FindingSource, ServedFinding, TriageResult, assignee, group_incidents, id_ranges,
+    incidents, label_of,
 };
 pub use flags::FlagSnapshot;
 pub use incident_output::{

@@ -18,6 +18,7 @@ pub mod forecasts;
 pub mod graphics;
 mod html;
 pub mod model;
+pub mod story;
 pub mod summary;
 pub mod terminal;
 pub mod timeline;
@@ -26,7 +27,7 @@ pub mod views;
 pub mod words;
 
 pub use html::{COMPACT_FINDINGS, FULL_FINDINGS, page};
-pub use model::RunReport;
+pub use model::{IncidentEvidence, RunReport};
 
 #[cfg(test)]
 testkit::install_content!();

@@ -4,10 +4,11 @@ pub use actors::detection::findings::Latency;
 use actors::losses::Loss;
 use data_quality::QualityIssue;
 use detection::tally::{AccountRisk, NewDevice};
-use domain::timeline::Outline;
+use domain::timeline::{Outline, Step};
 use domain::verdict::Absence;
 use domain::{
-    DetectorKind, EventClass, Finding, FindingId, Incident, IntakeCounts, Severity, Text, Timestamp,
+    DetectorKind, EventClass, Example, Finding, FindingId, Incident, IntakeCounts, Severity, Text,
+    Timestamp,
 };
 use forecast::Outlook;
 use host::DatagramStats;
@@ -311,7 +312,7 @@ pub struct RunReport {
     pub incidents: Vec<Incident>,
     /// Replayable example verdicts for each finding.
     pub examples: ExampleStore,
-    /// The steps of each finding, for the pictures of the HTML page.
+    /// The steps of the findings in activities and, for the pictures of the HTML page, of all.
     pub outlines: BTreeMap<FindingId, Outline>,
     /// Total and flagged events over event time.
     pub timeline: Vec<TimelineBucket>,
@@ -345,7 +346,32 @@ pub(crate) fn rank(findings: &mut [&Finding]) {
     });
 }
 
+/// An incident, with what is stored about the events of its findings.
+pub struct IncidentEvidence {
+    pub incident: Incident,
+    pub examples: Vec<Example>,
+    pub steps: Vec<Step>,
+}
+
 impl RunReport {
+    /// Returns an incident's evidence. The examples supply the steps that are in no activity, so
+    /// that the result is the same with and without the outlines for pictures.
+    pub fn evidence(&self, incident: &Incident) -> IncidentEvidence {
+        let examples = self.examples.get_all(&incident.findings);
+        let outlines = incident.findings.iter().filter_map(|id| self.outlines.get(id));
+        let traced =
+            outlines.flat_map(|outline| &outline.steps).filter(|step| step.trace.is_some());
+        let mut steps: Vec<Step> = traced.cloned().collect();
+
+        let mut others = Outline::default();
+        if !steps.is_empty() {
+            examples.iter().for_each(|example| others.add(&example.clone().into()));
+        }
+        others.steps.retain(|other| steps.iter().all(|step| step.cause.title != other.cause.title));
+        steps.extend(others.steps);
+        IncidentEvidence { incident: incident.clone(), examples, steps }
+    }
+
     /// Returns the record counts summed over all sources.
     pub fn total_counts(&self) -> IntakeCounts {
         let mut all = IntakeCounts::default();

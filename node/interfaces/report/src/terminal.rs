@@ -11,6 +11,7 @@
 
 mod incidents;
 pub(crate) mod lines;
+mod story;
 
 use crate::accounts::{advice, factors};
 use crate::model::{MissingVoter, RunState, SourceReport};
@@ -382,7 +383,7 @@ fn next_steps(page: &mut TextPage, report: &RunReport) {
     }
 }
 
-fn time_json(at: Timestamp) -> Value {
+pub(crate) fn time_json(at: Timestamp) -> Value {
     json!({ "time": time(at), "micros": at.micros() })
 }
 
@@ -411,7 +412,7 @@ pub fn json(report: &RunReport) -> Value {
     let incidents: Value = report
         .incidents
         .iter()
-        .map(|incident| with_timeline_json(incident, &report.examples.get_all(&incident.findings)))
+        .map(|incident| with_timeline_json(&report.evidence(incident)))
         .collect();
     let accounts = report.accounts.iter().map(account_json);
 

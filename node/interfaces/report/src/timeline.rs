@@ -19,7 +19,7 @@ pub struct TimelineStep<'r> {
     pub class: EventClass,
     /// Severity of this step alone.
     pub severity: Severity,
-    /// A summary of the event, including the parent processes.
+    /// A summary of the event.
     pub summary: &'r str,
     /// Title of the most severe matching rule, or `None` if only the models flagged the event.
     pub rule: Option<&'r str>,
@@ -47,7 +47,7 @@ impl TimelineStep<'_> {
 
 /// Builds a timeline from an incident's examples, keeping the most severe step for each rule and
 /// the highest-scoring window for each feature. Returns no steps if all are events of one kind,
-/// which the incident's title already conveys.
+/// which the incident's title already conveys. A command is always shown.
 pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineStep<'r>> {
     // A window is a summary of what a host or account did over hours. Windows with the same top
     // feature describe the same anomaly.
@@ -81,7 +81,8 @@ pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineSte
     steps.sort_by_key(|step| (step.time, step.summary));
 
     let kinds: BTreeSet<Option<&str>> = steps.iter().map(|step| step.rule).collect();
-    if kinds.len() > 1 || !windows.is_empty() { steps } else { Vec::new() }
+    let has_command = steps.iter().any(|step| step.class == EventClass::Process);
+    if kinds.len() > 1 || !windows.is_empty() || has_command { steps } else { Vec::new() }
 }
 
 /// Returns a timeline without the steps that repeat an earlier one.

@@ -38,7 +38,7 @@ use tokio::time::timeout;
 /// The number of an incident's findings whose examples are loaded.
 const MAX_DETAILED_FINDINGS: usize = 12;
 
-/// The number of findings whose steps the picture chooses from.
+/// The number of findings whose steps the picture and the story choose from.
 const MAX_PICTURED_FINDINGS: usize = 64;
 
 /// The findings that a page describes and that one form can change, most severe first.
@@ -225,17 +225,20 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let left = if case.findings.iter().all(|finding| finding.verdicts() == 0) {
         vec![annotations::pins(&case, &history), triage::history(&case, &history)]
     } else {
-        vec![
-            picture::render(&case, &steps),
-            annotations::pins(&case, &history),
-            story::explanation(&case, evidence.first(), explained.as_deref(), &problems),
-            story::summary(&case, &evidence),
-            triage::history(&case, &history),
-            story::rules(&case, &evidence),
-            story::timeline(&case, &evidence),
-            story::raw(&case, &evidence),
-            context::findings(&case),
-        ]
+        let lead = story::explanation(&case, evidence.first(), explained.as_deref(), &problems);
+        let mut left = vec![picture::render(&case, &steps), annotations::pins(&case, &history)];
+        match story::intrusion(&case, &steps) {
+            Some(intrusion) => left.extend([intrusion, lead, triage::history(&case, &history)]),
+            None => left.extend([
+                lead,
+                story::summary(&case, &evidence),
+                triage::history(&case, &history),
+                story::rules(&case, &evidence),
+                story::timeline(&case, &evidence),
+            ]),
+        }
+        left.extend([story::raw(&case, &evidence), context::findings(&case)]);
+        left
     };
 
     let mut right = vec![triage::actions(api, &case, &related)];

@@ -150,9 +150,16 @@ impl IncidentClient<'_> {
         }
     }
 
-    /// Returns the findings' steps: the first event of each rule among the same parties.
+    /// Returns the findings' steps. Those of an older node have no traces.
     pub async fn steps(self, findings: Vec<FindingId>) -> Result<Vec<Step>, rpc::Error> {
-        match self.call(IncidentRequest::Steps(findings)).await? {
+        let response = match self.call(IncidentRequest::TracedSteps(findings.clone())).await {
+            Err(rpc::Error::Unsupported(_)) => self.call(IncidentRequest::Steps(findings)).await?,
+            response => response?,
+        };
+        match response {
+            IncidentResponse::TracedSteps(steps) => {
+                Ok(steps.into_iter().map(|(step, trace)| Step { trace, ..step }).collect())
+            }
             IncidentResponse::Steps(steps) => Ok(steps),
             other => Err(rpc::Error::unexpected(&other)),
         }

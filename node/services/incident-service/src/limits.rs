@@ -48,8 +48,8 @@ pub const TIMELINE_PAGE_BYTES: usize = 2 << 20;
 /// The findings whose IDs fit into the request for a timeline.
 pub const MAX_TIMELINE_FINDINGS: usize = 100_000;
 
-/// The steps in one response, of at most 2 KB each.
-pub const MAX_STEPS: usize = 1_000;
+/// The steps in one response, of at most 4.5 KB each.
+pub const MAX_STEPS: usize = 900;
 
 /// The interval at which incidents are checked for the end of their quiet period, and at which the
 /// settled ones are compared with a peer's.

@@ -117,8 +117,7 @@ fn list_version(snapshot: &Derivation) -> u64 {
     version
 }
 
-/// Returns the steps of as many of `findings` as fit into a response. A step is the first event
-/// of one rule among the same parties.
+/// Returns the steps of as many of `findings` as fit into a response.
 pub fn steps(view: &StoreView, findings: &[FindingId]) -> Result<Vec<Step>> {
     let mut steps = Vec::new();
     for id in findings.iter().take(MAX_STEPS) {
@@ -127,6 +126,7 @@ pub fn steps(view: &StoreView, findings: &[FindingId]) -> Result<Vec<Step>> {
             break;
         }
     }
+    steps.truncate(MAX_STEPS);
     Ok(steps)
 }
 

@@ -2,6 +2,7 @@
 
 use crate::limits::MAX_RANKED_ENTITIES;
 use cluster::rpc::{self, Message};
+use domain::activity::Trace;
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Severity, Text, Timestamp, codec};
 use incidents::risk::{EntityRisk, RiskIndex};
@@ -88,6 +89,8 @@ pub enum IncidentRequest {
         ids: Vec<IncidentId>,
         skip: u64,
     },
+    /// Like `Steps`, with the trace of each.
+    TracedSteps(Vec<FindingId>),
 }
 
 /// A way to name a settled incident.
@@ -240,6 +243,7 @@ pub enum IncidentResponse {
         incidents: Vec<SettledIncident>,
         is_cut: bool,
     },
+    TracedSteps(Vec<(Step, Option<Box<Trace>>)>),
 }
 
 /// What an action has changed.

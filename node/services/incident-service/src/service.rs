@@ -25,7 +25,7 @@ use crate::limits::{
 use crate::message::ListFormat;
 use crate::replica::Replica;
 use crate::settled::SettledStore;
-use crate::{IncidentRequest, IncidentResponse, Outcome, RiskQuery, local};
+use crate::{IncidentRequest, IncidentResponse, Outcome, RiskQuery};
 use actors::detection::provider::ValueProvider;
 use actors::ports::{Clock, ThreadMode};
 use actors::service::{Service, observe_state};
@@ -424,10 +424,8 @@ impl IncidentService {
                 };
                 self.read_store(read).await.map(IncidentResponse::Timeline)
             }
-            IncidentRequest::Steps(findings) => {
-                let read = move |view: StoreView| local::steps(&view, &findings);
-                self.read_store(read).await.map(IncidentResponse::Steps)
-            }
+            IncidentRequest::Steps(findings) => self.respond_with_matched_steps(findings).await,
+            IncidentRequest::TracedSteps(findings) => self.respond_with_traces(findings).await,
             IncidentRequest::SettledList { .. }
             | IncidentRequest::SettledSummary(_)
             | IncidentRequest::SearchSettled(_)
@@ -476,6 +474,7 @@ impl rpc::Service for IncidentService {
             | IncidentRequest::Compare(_)
             | IncidentRequest::Store(_)
             | IncidentRequest::Steps(_)
+            | IncidentRequest::TracedSteps(_)
             | IncidentRequest::SettledList { .. }
             | IncidentRequest::SettledSummary(_)
             | IncidentRequest::SearchSettled(_)

@@ -3,6 +3,7 @@
 mod sorter;
 
 use actors::detection::observer::VerdictObserver;
+use detection::processor::MatchSelection;
 use domain::timeline::Match;
 use domain::{FindingId, Incident, Verdict, lock};
 use features::FeatureBatch;
@@ -71,8 +72,8 @@ impl TimelineFile {
 impl VerdictObserver for TimelineFile {
     fn on_verdicts(&self, _: &Arc<FeatureBatch>, _: &[Verdict], _: Duration) {}
 
-    fn wants_matches(&self) -> bool {
-        true
+    fn wanted_matches(&self) -> MatchSelection {
+        MatchSelection::All
     }
 
     /// Blocks while the sorter writes to its file, which slows reading instead of losing rows.

@@ -77,6 +77,7 @@ pub(super) struct Layout<'a> {
 impl<'a> Layout<'a> {
     pub fn new(all: impl IntoIterator<Item = &'a Step>, parties: &[Party]) -> Self {
         let mut chronological: Vec<&Step> = all.into_iter().collect();
+        chronological.retain(|step| !step.cause.is_related());
         chronological.sort_by_key(|step| (step.time, &step.cause.title));
 
         let mut names = Directory::of_parties(parties);
@@ -148,6 +149,8 @@ mod tests {
             },
             cause: Cause { title: rule.into(), severity: Severity::High, technique: None },
             summary: String::new(),
+            trace: None,
+            record: String::new(),
         }
     }
 

@@ -7,11 +7,13 @@
 use crate::attack_picture::attack_picture;
 use crate::graphics::badge;
 use crate::model::{RunReport, RunState, rank};
+use crate::story::{MAX_PAGE_LINES, story_html};
 use crate::timeline::{self, TimelineStep};
 use domain::targets::target_call;
 use domain::{Finding, FindingId, Incident, Text};
 use features::first_seen::facts::FirstSeen;
 use formatting::{duration, number, plural, severity_key, time, visible};
+use incidents::story::Story;
 use maud::{Markup, html};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -211,7 +213,8 @@ fn card(
     let mut ranked: Vec<&Finding> =
         incident.findings.iter().filter_map(|id| findings.get(id).copied()).collect();
     rank(&mut ranked);
-    let examples = report.examples.get_all(&incident.findings);
+    let evidence = report.evidence(incident);
+    let examples = &evidence.examples;
     let outlines = incident.findings.iter().filter_map(|id| report.outlines.get(id));
 
     html! {
@@ -231,7 +234,10 @@ fn card(
             @for (role, parties) in domain::party::by_role(&incident.parties) {
                 p { b { (role.heading()) ": " } (formatting::party_names(parties)) }
             }
-            (steps(&timeline::steps(examples.iter())))
+            @match Story::new(&evidence.steps, MAX_PAGE_LINES) {
+                Some(story) => (story_html(&story, &|_| None)),
+                None => (steps(&timeline::steps(examples.iter()))),
+            }
             @for reason in &incident.escalations { p { (visible(reason)) } }
             @for phrase in FirstSeen::of(examples.iter()).phrases(MAX_FACTS) {
                 p { "First seen " (visible(&phrase)) }

@@ -1,14 +1,17 @@
 //! Renders incidents and their recommended actions as text and as JSON.
 
 use super::lines::{TextPage, shorten};
+use super::story::{MAX_LINES, show_story};
 use super::{TerminalStyle, time_json};
-use crate::RunReport;
 use crate::evidence::{is_superseded, rule_name, rules_json};
+use crate::story::steps_json;
 use crate::timeline::{TimelineStep, highlights, steps, without_repeats};
+use crate::{IncidentEvidence, RunReport};
 use domain::evidence::matched_rules;
 use domain::{Example, Incident, Severity};
 use features::first_seen::facts::FirstSeen;
 use formatting::{number, plural, span, visible};
+use incidents::story::Story;
 use serde_json::{Value, json};
 
 /// Maximum finding IDs listed per incident, for use with `explain` or `label`.
@@ -22,6 +25,9 @@ const MAX_FACTS: usize = 12;
 
 const MAX_STEP_CHARS: usize = 160;
 
+/// Maximum rules named after a story that has no line for them.
+const MAX_UNTOLD_RULES: usize = 6;
+
 pub const MAX_DETAILED_INCIDENTS: usize = 20;
 
 /// Maximum number of further incidents that get one line each. The rest are counted.
@@ -32,8 +38,7 @@ pub(super) fn show_run(page: &mut TextPage, report: &RunReport) {
     let mut remaining = report.incidents.iter();
     for incident in remaining.by_ref().take(MAX_DETAILED_INCIDENTS) {
         page.blank();
-        show_incident(page, incident);
-        show_timeline(page, &report.examples.get_all(&incident.findings));
+        show_with_evidence(page, &report.evidence(incident));
     }
     if remaining.len() == 0 {
         return;
@@ -68,15 +73,49 @@ pub fn incidents(all: &[Incident], style: &TerminalStyle) -> String {
     page.finish()
 }
 
-fn show_incident(page: &mut TextPage, incident: &Incident) {
+/// Shows the story of a confirmed intrusion, and otherwise the incident's timeline.
+fn show_with_evidence(page: &mut TextPage, evidence: &IncidentEvidence) {
+    let IncidentEvidence { incident, examples, steps } = evidence;
+    let Some(story) = Story::new(steps, MAX_LINES) else {
+        show_incident(page, incident);
+        show_timeline(page, examples);
+        return;
+    };
+
+    show_parties(page, incident);
+    show_time(page, incident);
+    show_story(page, &story);
+    show_untold_rules(page, examples, &story);
+    show_actions(page, incident);
+}
+
+/// Shows the title, the reasons for the severity, and the parties.
+fn show_parties(page: &mut TextPage, incident: &Incident) {
     page.severity(incident.severity, &visible(&incident.title));
     for reason in &incident.escalations {
         page.field("escalated", &visible(reason));
     }
-
     for (role, parties) in domain::party::by_role(&incident.parties) {
         page.field(role.name(), &formatting::party_names(parties));
     }
+}
+
+fn show_time(page: &mut TextPage, incident: &Incident) {
+    let length = incident.last_seen.since(incident.first_seen);
+    let when = span(incident.first_seen, incident.last_seen);
+    let when =
+        if length >= 1.0 { format!("{when} ({})", formatting::duration(length)) } else { when };
+    page.field("time", &when);
+}
+
+fn show_actions(page: &mut TextPage, incident: &Incident) {
+    for (number, step) in (1..).zip(incident.steps()) {
+        page.field(if number == 1 { "actions" } else { "" }, &format!("{number}. {step}"));
+    }
+}
+
+fn show_incident(page: &mut TextPage, incident: &Incident) {
+    show_parties(page, incident);
 
     let mut attackers: Vec<String> = incident
         .actors
@@ -89,12 +128,7 @@ fn show_incident(page: &mut TextPage, incident: &Incident) {
         attackers.push(plural(others, "other", "others"));
     }
     page.field("entities", &formatting::list(&attackers));
-
-    let length = incident.last_seen.since(incident.first_seen);
-    let when = span(incident.first_seen, incident.last_seen);
-    let when =
-        if length >= 1.0 { format!("{when} ({})", formatting::duration(length)) } else { when };
-    page.field("time", &when);
+    show_time(page, incident);
 
     let mut details = vec![
         plural(incident.count, "matching event", "matching events"),
@@ -108,8 +142,24 @@ fn show_incident(page: &mut TextPage, incident: &Incident) {
     if !incident.techniques.is_empty() {
         page.field("ATT&CK", &visible(&incident.technique_labels()));
     }
-    for (number, step) in (1..).zip(incident.steps()) {
-        page.field(if number == 1 { "actions" } else { "" }, &format!("{number}. {step}"));
+    show_actions(page, incident);
+}
+
+/// Names the rules of Medium or above that no line of the story has.
+fn show_untold_rules(page: &mut TextPage, examples: &[Example], story: &Story<'_>) {
+    let told: Vec<&str> = story.lines().filter_map(|line| line.cause?.rule()).collect();
+    let mut rules = matched_rules(examples);
+    rules.retain(|rule| rule.hit.severity >= Severity::Medium);
+    rules
+        .retain(|rule| !is_superseded(rule.hit, rule.example) && !told.contains(&&*rule.hit.title));
+
+    let mut titles: Vec<String> =
+        rules.iter().take(MAX_UNTOLD_RULES).map(|rule| visible(&rule.hit.title)).collect();
+    if rules.len() > titles.len() {
+        titles.push(format!("{} more", rules.len() - titles.len()));
+    }
+    if !titles.is_empty() {
+        page.field("also", &titles.join(" · "));
     }
 }
 
@@ -144,29 +194,30 @@ fn show_timeline(page: &mut TextPage, examples: &[Example]) {
     }
 }
 
-/// Renders an incident with its timeline, as newline-terminated lines.
-pub fn with_timeline(incident: &Incident, examples: &[Example], style: &TerminalStyle) -> String {
+/// Renders an incident with its story or timeline, as newline-terminated lines.
+pub fn with_timeline(evidence: &IncidentEvidence, style: &TerminalStyle) -> String {
     let mut page = TextPage::new(style);
-    show_incident(&mut page, incident);
-    show_timeline(&mut page, examples);
+    show_with_evidence(&mut page, evidence);
     page.finish()
 }
 
-/// Returns an incident as JSON, with its timeline and every rule that matched.
-pub fn with_timeline_json<'a>(
-    incident: &Incident,
-    examples: impl IntoIterator<Item = &'a Example>,
-) -> Value {
-    let examples: Vec<&Example> = examples.into_iter().collect();
-    let mut value = incident_json(incident);
+/// Returns an incident as JSON, with its story or timeline and every rule that matched.
+pub fn with_timeline_json(evidence: &IncidentEvidence) -> Value {
+    let examples = &evidence.examples;
+    let mut value = incident_json(&evidence.incident);
     let step = |step: &TimelineStep<'_>| {
         let time = time_json(step.time);
         let severity = step.severity.name();
         json!({ "time": time, "severity": severity, "rule": step.rule, "what": step.summary })
     };
 
-    value["story"] = steps(examples.iter().copied()).iter().map(step).collect();
-    value["first_seen_facts"] = json!(FirstSeen::of(examples.iter().copied()));
+    if let Some(story) = Story::new(&evidence.steps, MAX_LINES) {
+        value["story"] = steps_json(&evidence.steps);
+        value["hunt_for"] = json!(story.indicators);
+    } else {
+        value["story"] = steps(examples.iter()).iter().map(step).collect();
+    }
+    value["first_seen_facts"] = json!(FirstSeen::of(examples));
     value["matched_rules"] = rules_json(examples);
     value
 }

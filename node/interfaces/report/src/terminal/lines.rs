@@ -9,6 +9,9 @@ const INDENT: usize = 15;
 /// Width of the label of an incident's field.
 const LABEL_WIDTH: usize = 10;
 
+/// Indent of a story, whose commands need nearly the whole width.
+const STORY_INDENT: &str = "  ";
+
 const NOTE_WIDTH: usize = 8;
 
 /// Parameters of SGR escape sequences.
@@ -95,6 +98,37 @@ impl TextPage {
         let indent = " ".repeat((INDENT + LABEL_WIDTH).saturating_sub(label.len()));
         let first = indent + &self.paint(DIM, &label);
         self.write_wrapped(&first, INDENT + LABEL_WIDTH, text, "");
+    }
+
+    /// Writes the heading of a part of a story.
+    pub(super) fn subheading(&mut self, text: &str) {
+        self.write_wrapped(STORY_INDENT, STORY_INDENT.len(), text, BOLD);
+    }
+
+    /// Writes a remark between the steps of a story.
+    pub(super) fn aside(&mut self, text: &str) {
+        self.write_wrapped(STORY_INDENT, STORY_INDENT.len(), text, DIM);
+    }
+
+    /// Writes a step of a story. Its remark follows in brackets, on the same line if it fits.
+    pub(super) fn step(&mut self, time: &str, depth: usize, text: &str, remark: &str) {
+        let branch = depth.checked_sub(1).map_or(String::new(), |above| "  ".repeat(above) + "└ ");
+        let first = format!("{STORY_INDENT}{time}  {branch}");
+        let indent = first.chars().count();
+        self.write_wrapped(&self.paint(DIM, &first), indent, text, "");
+        if remark.is_empty() {
+            return;
+        }
+
+        let remark = format!("[{remark}]");
+        let room = self.width.saturating_sub(indent);
+        let used = wrap(text, room).last().map_or(0, |line| line.chars().count());
+        if used + 2 + remark.chars().count() <= room {
+            self.out.pop();
+            self.write_wrapped("  ", indent, &remark, CYAN);
+        } else {
+            self.write_wrapped(&" ".repeat(indent), indent, &remark, CYAN);
+        }
     }
 
     /// Writes a labelled line in the section after the incidents.

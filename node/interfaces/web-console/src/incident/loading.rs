@@ -2,7 +2,7 @@
 //!
 //! Each load runs in its own task. A page waits for it only briefly, and a later live update shows
 //! the result. *Examples* are the events stored with a finding, *explanations* are the models'
-//! reasons for them, and *steps* are the rule matches and model alerts in the attack's picture.
+//! reasons for them, and *steps* are the events in the attack's picture and story.
 
 use crate::Console;
 use crate::finding_cache::FindingSnapshot;
@@ -199,7 +199,11 @@ impl Console {
     ) -> Loaded<AttackSteps> {
         let policy = Policy::<AttackSteps> {
             version: findings.iter().map(|finding| finding.verdicts()).sum(),
-            is_complete: |attack| !attack.steps.is_empty() && attack.missing.is_empty(),
+            is_complete: |AttackSteps { steps, missing }| {
+                // Related events join a confirmed activity without changing the version.
+                let mut traces = steps.iter().filter_map(|step| step.trace.as_ref());
+                !steps.is_empty() && missing.is_empty() && !traces.any(|trace| trace.is_confirmed)
+            },
             min_interval: EXAMPLES_INTERVAL,
             first_wait: LONG_WAIT,
         };

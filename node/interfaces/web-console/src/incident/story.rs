@@ -4,10 +4,12 @@
 //! is all findings of one class, and a *signature* the rule of another product's IDS alert.
 //! `case.opened` is the finding that the URL names, if any.
 
+use super::loading::Loaded;
 use super::{Case, Evidence, finding_url, panel};
 use crate::evidence::{self, rule_link};
 use crate::widgets::events;
 use crate::widgets::{error_state, severity_tag, time_tag};
+use admin::incident_timeline::AttackSteps;
 use admin::{record_fields, record_signature};
 use cluster::replication::ReplicatedFinding;
 use coordination::roles::{Permission, Resource};
@@ -17,8 +19,10 @@ use domain::{Example, FindingClass, Severity, Timestamp, technique};
 use formatting::{
     duration, list, number, plural, severity_key, time, truncate, visible, visible_record,
 };
+use incidents::story::Story;
 use maud::{Markup, html};
 use pipeline::explanation::ExplainedVerdict;
+use report::story::{MAX_PAGE_LINES, story_html};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -144,6 +148,18 @@ fn decision_summary(example: &Example) -> String {
         (0 | 1, false) => format!("{rules} matched"),
         (_, false) => format!("flagged by {votes} of 3 detectors, {rules} matched"),
     }
+}
+
+/// Renders the story of a confirmed intrusion, which takes the place of the stages, the rules and
+/// the timeline.
+pub(super) fn intrusion(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Option<Markup> {
+    let story = Story::new(&loaded.as_ref().ok()?.steps, MAX_PAGE_LINES)?;
+    let link = |value: &str| case.can_search.then(|| events::search_url(&search::quote(value)));
+    let body = html! {
+        div.body { (story_html(&story, &link)) }
+        (export_links(case))
+    };
+    Some(panel("story", "What happened", "", &body))
 }
 
 /// Lists the first few distinct names, and counts the others.

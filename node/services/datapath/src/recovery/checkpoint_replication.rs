@@ -192,8 +192,10 @@ impl CheckpointReplicator {
 
         let mut states: BTreeMap<u32, Vec<EntityState>> = BTreeMap::new();
         let withholds_tombstones = self.view.lacks(Feature::StateTombstones);
+        let withheld_kinds = self.withheld_kinds();
         let mut add = |workload: u32, entry: StateEntry| {
-            if withholds_tombstones && entry.is_tombstone() {
+            let is_withheld = withheld_kinds.contains(&entry.kind);
+            if is_withheld || (withholds_tombstones && entry.is_tombstone()) {
                 return;
             }
             let Some(epoch) = delta.owned.get(&workload).copied() else { return };
@@ -203,11 +205,7 @@ impl CheckpointReplicator {
             states.entry(workload).or_default().push(state);
         };
 
-        let withholds_taints = self.view.lacks(Feature::TaintCheckpoints);
         for entry in replies.into_iter().flatten() {
-            if withholds_taints && entry.kind == StateKind::Taint as u8 {
-                continue;
-            }
             if entry.site != SiteId::default() {
                 add(entry.site.0.into(), entry);
             } else if let Some(workload) = shard_workloads[EntityId(entry.owner).shard(shards)] {
@@ -229,6 +227,18 @@ impl CheckpointReplicator {
             }
         }
         states
+    }
+
+    /// Returns the kinds of state that some member cannot read yet.
+    fn withheld_kinds(&self) -> Vec<u8> {
+        let gated = [
+            (StateKind::Taint, Feature::TaintCheckpoints),
+            (StateKind::WorkloadKey, Feature::Activities),
+            (StateKind::Activity, Feature::Activities),
+            (StateKind::Routine, Feature::Activities),
+        ];
+        let lacking = gated.into_iter().filter(|(_, feature)| self.view.lacks(*feature));
+        lacking.map(|(kind, _)| kind as u8).collect()
     }
 
     /// Persists the changes, and returns the latest checkpoint of each workload still owned.

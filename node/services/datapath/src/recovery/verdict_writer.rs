@@ -287,6 +287,10 @@ impl VerdictWriter {
         if self.view.lacks(Feature::Observations) {
             commit.filings.values_mut().for_each(|filing| filing.terms.remove_observations());
         }
+        if self.view.lacks(Feature::Activities) {
+            commit.matches.retain(|matched| !matched.is_related());
+            commit.matches.iter_mut().for_each(|matched| matched.trace = None);
+        }
         // A job whose events were all duplicates needs no commit. The state lock is not held during
         // the commit, so dispatch continues.
         if !(commit.ledger.is_empty() && commit.findings.is_empty() && commit.filings.is_empty()) {

@@ -1,6 +1,7 @@
 //! Gathers a finding's *matches*: its events, which stay on the nodes that analyzed them.
 
 use super::IncidentService;
+use crate::client::IncidentClient;
 use crate::limits::{PEER_TIMEOUT, STEPS_TIMEOUT, TIMELINE_PAGE_BYTES};
 use crate::{IncidentRequest, IncidentResponse, local};
 use cluster::rpc;
@@ -9,20 +10,46 @@ use domain::timeline::{Match, Step};
 use futures_util::future::join_all;
 use incidents::IncidentId;
 use store::StoreView;
+use tokio::time::timeout;
 
 impl IncidentService {
+    async fn own_steps(&self, findings: Vec<FindingId>) -> Result<Vec<Step>, rpc::Error> {
+        self.read_store(move |view| local::steps(&view, &findings)).await
+    }
+
+    /// Answers an older client, which would take related events for matches.
+    pub(super) async fn respond_with_matched_steps(
+        &self,
+        findings: Vec<FindingId>,
+    ) -> Result<IncidentResponse, rpc::Error> {
+        let mut steps = self.own_steps(findings).await?;
+        steps.retain(|step| !step.cause.is_related());
+        Ok(IncidentResponse::Steps(steps))
+    }
+
+    pub(super) async fn respond_with_traces(
+        &self,
+        findings: Vec<FindingId>,
+    ) -> Result<IncidentResponse, rpc::Error> {
+        let with_trace = |mut step: Step| {
+            let trace = step.trace.take();
+            (step, trace)
+        };
+        let steps = self.own_steps(findings).await?;
+        Ok(IncidentResponse::TracedSteps(steps.into_iter().map(with_trace).collect()))
+    }
+
     /// Returns the steps of some findings from each node that responds promptly.
     pub async fn steps(&self, findings: Vec<FindingId>) -> Vec<Step> {
-        let request = IncidentRequest::Steps(findings.clone());
-        let own = self.read_store(move |view| local::steps(&view, &findings)).await;
-        let mut steps = own.unwrap_or_default();
+        let mut steps = self.own_steps(findings.clone()).await.unwrap_or_default();
 
         let peers = self.deps.view.live_peers();
         let calls = peers.iter().map(|peer| {
-            rpc::call::<Self>(&self.deps.transport, &peer.address, &request, STEPS_TIMEOUT)
+            let client = IncidentClient { transport: &self.deps.transport, address: &peer.address };
+            timeout(STEPS_TIMEOUT, client.steps(findings.clone()))
         });
         for response in join_all(calls).await {
-            if let Ok(IncidentResponse::Steps(further)) = response {
+            if let Ok(Ok(further)) = response {
                 steps.extend(further);
             }
         }
@@ -48,6 +75,7 @@ impl IncidentService {
             }
         }
 
+        matches.retain(|matched| !matched.is_related());
         // After a failover, two nodes may store the same event.
         matches.sort_by_cached_key(Match::key);
         matches.dedup_by_key(|matched| matched.key());

@@ -20,16 +20,16 @@ use cluster::replication::{FindingRank, ReplicatedFinding};
 use domain::timeline::Step;
 use domain::{FindingClass, FindingId, Severity, lock};
 use formatting::{truncate, visible};
+use incidents::story::{self, Line};
 use incidents::{Assessment, Snapshot, TriageStatus, finding_status};
 use std::borrow::Cow;
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 /// The findings whose events supply an attack's main steps, most severe first.
 const MAX_STEP_FINDINGS: usize = 32;
 
-const MAX_STEP_CHARS: usize = 160;
+const MAX_STEP_CHARS: usize = 300;
 
 /// The severities that people are told.
 pub struct NotifiedSeverities<'a> {
@@ -77,20 +77,15 @@ impl<'a> NotifiedSeverities<'a> {
 }
 
 /// Describes the first step of each of the most severe rules, in order of time.
-fn main_steps(mut steps: Vec<Step>) -> Vec<String> {
-    steps.sort_by_key(|step| (Reverse(step.cause.severity), step.time));
-    let mut rules = BTreeSet::new();
-    steps.retain(|step| rules.insert(step.cause.title.clone()));
-    steps.truncate(STEP_FACTS.len());
-    steps.sort_by_key(|step| step.time);
-
-    let describe = |Step { time, cause, parties, .. }: &Step| {
-        let place = if parties.host.is_empty() { &parties.account } else { &parties.host };
-        let place = if place.is_empty() { String::new() } else { format!(" ({place})") };
-        let text = format!("{} {}{place}", formatting::time(*time), cause.title);
+fn main_steps(steps: &[Step]) -> Vec<String> {
+    let describe = |line: &Line<'_>| {
+        let title = line.cause.map_or("", |cause| &cause.title);
+        let place =
+            if line.place.is_empty() { String::new() } else { format!(" ({})", line.place) };
+        let text = format!("{} {title}{place}: {}", formatting::time(line.time), line.text);
         truncate(&visible(&text), MAX_STEP_CHARS)
     };
-    steps.iter().map(describe).collect()
+    story::main_steps(steps, STEP_FACTS.len()).iter().map(describe).collect()
 }
 
 /// Returns whether a finding counts as low because it is background: failed guessing or scanning
@@ -194,7 +189,7 @@ impl DeliveryLoop {
         notice.link = self.notifier.link(notice);
         if notice.incident_id().is_some() && notice.reason != NoticeReason::Closed {
             let main = notice.incident.findings.iter().take(MAX_STEP_FINDINGS);
-            notice.steps = main_steps(incidents.steps(main.copied().collect()).await);
+            notice.steps = main_steps(&incidents.steps(main.copied().collect()).await);
         }
 
         let ticket = Mutex::new(None);

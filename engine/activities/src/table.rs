@@ -1,0 +1,214 @@
+//! The bounded table of activities, and the index by which events find them.
+//!
+//! A *node* is an entry of that index: a process, a session, or something that was planted.
+
+use crate::activity::Activity;
+use crate::evidence::News;
+use crate::key::Key;
+use crate::record::SessionKind;
+use domain::activity::{ActivityId, CONFIRMATION_SECS, Link};
+use domain::timeline::Match;
+use domain::{SiteId, Timestamp};
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The memory for activities and their nodes: about 60,000 small trees.
+const MAX_TABLE_BYTES: usize = 48 << 20;
+
+/// The memory for their remembered steps: about 20,000 records of Sysmon.
+const MAX_STEP_BYTES: usize = 48 << 20;
+
+/// The approximate memory of an activity and of a node, with their shares of the maps.
+const ACTIVITY_BYTES: usize = 2 * size_of::<Activity>();
+const NODE_BYTES: usize = 2 * size_of::<(Key, Node)>();
+
+/// The nodes of one activity. With them, it fits into an entry of a checkpoint.
+pub(crate) const MAX_PROCESS_KEYS: usize = 56;
+pub(crate) const MAX_MARKS: usize = 24;
+
+/// The pause after which a session has ended, and a process ID has probably been reused.
+const MAX_IDLE_SECS: f64 = 12.0 * 3_600.0;
+
+/// The time by which an activity with a match outlasts those without one.
+const MATCH_BONUS_SECS: f64 = 7.0 * 86_400.0;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Role {
+    /// A process under its GUID.
+    Process,
+    /// A process under its ID. `has_guid` says whether it is also known by a GUID.
+    NumberedProcess {
+        has_guid: bool,
+    },
+    Launcher,
+    Session(SessionKind),
+    /// A file, or the command of a service or task.
+    Planted,
+}
+
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub(crate) struct Node {
+    pub activity: ActivityId,
+    pub role: Role,
+    /// Identifies the process in traces. For something planted, it is the process that did so.
+    pub process: Option<u64>,
+    /// A hash of the program's name, or 0 if that is unknown.
+    pub program: u32,
+    pub since: Timestamp,
+    /// Set for a process that was injected into, whose `process` is then the injecting one.
+    pub link: Option<Link>,
+}
+
+/// The activities of all sites that a node analyzes.
+#[derive(Default)]
+pub struct Activities {
+    pub(crate) activities: BTreeMap<(SiteId, ActivityId), Activity>,
+    pub(crate) nodes: BTreeMap<(SiteId, Key), Node>,
+    /// An upper bound of the memory of the remembered steps.
+    pub(crate) step_bytes: usize,
+    /// The activities with a match that have changed or gone since the last checkpoint, with their
+    /// owners. It is `None` until there has been a checkpoint.
+    pub(crate) changed: Option<BTreeMap<(SiteId, ActivityId), u64>>,
+    pub(crate) news: News,
+    pub(crate) losses: u64,
+}
+
+impl Activities {
+    /// Returns the number of activities with a match, and of steps of confirmed ones, for which
+    /// there was no room.
+    pub const fn losses(&self) -> u64 {
+        self.losses
+    }
+
+    /// Drops the remembered steps that are to be erased.
+    pub fn forget(&mut self, is_erased: impl Fn(&Match) -> bool) {
+        for activity in self.activities.values_mut() {
+            activity.recent.retain(|step| !is_erased(&step.event));
+        }
+    }
+
+    pub(crate) fn get(&self, site: SiteId, id: ActivityId) -> Option<&Activity> {
+        self.activities.get(&(site, id))
+    }
+
+    pub(crate) fn is_confirmed(&self, site: SiteId, id: ActivityId) -> bool {
+        self.get(site, id).is_some_and(Activity::is_confirmed)
+    }
+
+    /// Returns an activity for a change. The activity is created if it does not exist.
+    pub(crate) fn edit(&mut self, site: SiteId, id: ActivityId) -> &mut Activity {
+        let activity = self.activities.entry((site, id)).or_default();
+        if let Some(changed) = self.changed.as_mut().filter(|_| !activity.evidence.is_empty()) {
+            changed.insert((site, id), activity.owner);
+        }
+        activity
+    }
+
+    /// Returns the node with this key, unless it has expired at `time`.
+    pub(crate) fn find(&self, site: SiteId, key: Key, time: Timestamp) -> Option<Node> {
+        let node = *self.nodes.get(&(site, key))?;
+        let activity = self.get(site, node.activity)?;
+        let is_idle = time.since(activity.last_seen) > MAX_IDLE_SECS;
+
+        let has_expired = match node.role {
+            Role::Process | Role::Planted | Role::Launcher => false,
+            Role::NumberedProcess { .. } => is_idle,
+            // Automation never pauses, and its session would last forever.
+            Role::Session(_) => {
+                is_idle || (time.since(node.since) > CONFIRMATION_SECS && !activity.is_confirmed())
+            }
+        };
+        (!has_expired).then_some(node)
+    }
+
+    /// Adds a node to its activity, or marks it as recently used.
+    pub(crate) fn bind(&mut self, site: SiteId, key: Key, node: Node) {
+        let activity = self.edit(site, node.activity);
+        let (keys, limit) = match node.role {
+            Role::Session(_) | Role::Planted => (&mut activity.marks, MAX_MARKS),
+            _ => (&mut activity.processes, MAX_PROCESS_KEYS),
+        };
+        // The first key is that of the root or the session. It lives longest, and stays first.
+        if keys.front() != Some(&key) {
+            keys.retain(|own| *own != key);
+            keys.push_back(key);
+        }
+        if let Some(oldest) = (keys.len() > limit).then(|| keys.remove(1)).flatten() {
+            self.unbind(site, oldest, node.activity);
+        }
+        self.nodes.insert((site, key), node);
+    }
+
+    /// Removes a node, unless it has passed to another activity.
+    fn unbind(&mut self, site: SiteId, key: Key, id: ActivityId) {
+        if self.nodes.get(&(site, key)).is_some_and(|node| node.activity == id) {
+            self.nodes.remove(&(site, key));
+        }
+    }
+
+    /// Returns the nodes that still belong to an activity.
+    pub(crate) fn nodes_of(&self, site: SiteId, id: ActivityId) -> Vec<(Key, Node)> {
+        let keys = self.get(site, id).into_iter().flat_map(|own| [&own.processes, &own.marks]);
+        let nodes = keys.flatten().filter_map(|key| Some((*key, *self.nodes.get(&(site, *key))?)));
+        nodes.filter(|(_, node)| node.activity == id).collect()
+    }
+
+    pub(crate) fn remove(&mut self, site: SiteId, id: ActivityId) -> Option<Activity> {
+        // Editing notes the activity as changed, so that its checkpoint is deleted too.
+        self.edit(site, id);
+        let activity = self.activities.remove(&(site, id))?;
+        for key in activity.processes.iter().chain(&activity.marks) {
+            self.unbind(site, *key, id);
+        }
+        Some(activity)
+    }
+
+    fn table_bytes(&self) -> usize {
+        self.activities.len() * ACTIVITY_BYTES + self.nodes.len() * NODE_BYTES
+    }
+
+    /// Shrinks the table and the steps to three quarters of their limits, once one is reached.
+    pub(crate) fn make_room(&mut self) {
+        if self.table_bytes() <= MAX_TABLE_BYTES && self.step_bytes <= MAX_STEP_BYTES {
+            return;
+        }
+
+        self.step_bytes = self.activities.values().map(Activity::step_bytes).sum();
+        for (site, id) in self.eviction_order() {
+            if self.table_bytes() > MAX_TABLE_BYTES / 4 * 3 {
+                let Some(evicted) = self.remove(site, id) else { continue };
+                self.step_bytes -= evicted.step_bytes();
+                self.losses += u64::from(!evicted.evidence.is_empty());
+            } else if self.step_bytes > MAX_STEP_BYTES / 4 * 3 {
+                let Some(activity) = self.activities.get_mut(&(site, id)) else { continue };
+                self.step_bytes -= activity.step_bytes();
+                activity.recent = Default::default();
+            } else {
+                break;
+            }
+        }
+    }
+
+    /// Orders the activities for eviction. The host or account with the most of them loses first,
+    /// and it loses its oldest ones without a match.
+    fn eviction_order(&self) -> Vec<(SiteId, ActivityId)> {
+        let worth = |activity: &Activity| {
+            let bonus = if activity.evidence.is_empty() { 0.0 } else { MATCH_BONUS_SECS };
+            (activity.is_confirmed(), activity.last_seen.plus_secs(bonus))
+        };
+        let mut all: Vec<_> = self
+            .activities
+            .iter()
+            .map(|(key, own)| (own.owner, Reverse(worth(own)), *key))
+            .collect();
+        all.sort_unstable();
+
+        let by_owner = all.chunk_by(|(one, ..), (next, ..)| one == next);
+        let ranked: BTreeSet<_> = by_owner
+            .flat_map(|own| own.iter().enumerate())
+            .map(|(rank, (_, Reverse(worth), key))| (Reverse(rank), *worth, *key))
+            .collect();
+        ranked.into_iter().map(|(.., key)| key).collect()
+    }
+}

@@ -1,0 +1,224 @@
+//! The story of an intrusion, which the terminal, the reports, the console and tickets all tell.
+//!
+//! It is built from the [steps](Step) of an incident's findings. The confirmed activities of one
+//! account on one host form a *thread*: trees of commands, or a sequence of calls. The other
+//! matches stand apart.
+
+mod indicators;
+mod selection;
+mod tree;
+
+pub use indicators::Indicators;
+
+use domain::activity::ActivityId;
+use domain::timeline::{Cause, Step};
+use domain::{Severity, Timestamp};
+use identity::local_name;
+use std::borrow::Cow;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use tree::Tree;
+
+/// The most matches that stand apart in a story.
+const MAX_APART: usize = 8;
+
+/// One command or event.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Line<'a> {
+    pub time: Timestamp,
+    /// The number of lines above this one in its tree.
+    pub depth: usize,
+    /// The command, or else the event's summary. It may need escaping.
+    pub text: Cow<'a, str>,
+    /// The most severe rule that matched, if any did.
+    pub cause: Option<&'a Cause>,
+    /// Remarks, such as what the process connected to, or why it belongs to the thread.
+    pub notes: Vec<String>,
+    /// The host, or else the account.
+    pub place: &'a str,
+}
+
+impl<'a> Line<'a> {
+    fn new(step: &'a Step) -> Self {
+        let Step { time, parties, cause, summary, .. } = step;
+        let place = if parties.host.is_empty() { &parties.account } else { &parties.host };
+        let text = step.command().map_or_else(|| without_place(summary, place), without_shell);
+        let cause = Some(cause).filter(|cause| !cause.is_related());
+        Self { time: *time, depth: 0, text: text.into(), cause, notes: Vec::new(), place }
+    }
+
+    /// Returns the line of a match that is in no thread, and so has no heading to name its place.
+    fn apart(step: &'a Step) -> Self {
+        let mut line = Self::new(step);
+        line.notes.extend((!line.place.is_empty()).then(|| line.place.to_owned()));
+        line
+    }
+
+    pub fn severity(&self) -> Severity {
+        self.cause.map(|cause| cause.severity).unwrap_or_default()
+    }
+}
+
+/// Removes the `cmd /c` with which implants run every command.
+fn without_shell(command: &str) -> &str {
+    let Some((shell, rest)) = command.split_once(" /c ").or(command.split_once(" /C ")) else {
+        return command;
+    };
+    let name = domain::event::file_name(shell.trim_matches('"')).to_ascii_lowercase();
+    if !matches!(name.as_str(), "cmd" | "cmd.exe") {
+        return command;
+    }
+    rest.strip_prefix('"').and_then(|quoted| quoted.strip_suffix('"')).unwrap_or(rest)
+}
+
+/// Removes the host or account with which a summary begins, because a heading names it.
+fn without_place<'s>(summary: &'s str, place: &str) -> &'s str {
+    match summary.split_at_checked(place.len()) {
+        Some((start, rest)) if start.eq_ignore_ascii_case(place) && !place.is_empty() => {
+            rest.strip_prefix(": ").or(rest.strip_prefix(' ')).unwrap_or(summary)
+        }
+        _ => summary,
+    }
+}
+
+/// The steps of the confirmed activities that began in one place.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Thread<'a> {
+    /// The host and the account, or the account and its address. It may need escaping.
+    pub heading: String,
+    pub lines: Vec<Line<'a>>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Story<'a> {
+    /// In order of time.
+    pub threads: Vec<Thread<'a>>,
+    /// The first match of each rule of Medium or above that nothing connects to a thread.
+    pub apart: Vec<Line<'a>>,
+    /// The number of less important lines that were left out.
+    pub omitted: usize,
+    pub indicators: Indicators,
+}
+
+impl<'a> Story<'a> {
+    /// Tells the story in about `limit` lines. Returns `None` unless a confirmed activity has a
+    /// command or several steps, because single events are better shown in order of time.
+    pub fn new(steps: impl IntoIterator<Item = &'a Step>, limit: usize) -> Option<Self> {
+        let mut steps: Vec<&Step> = steps.into_iter().collect();
+        steps.sort_by_key(|step| (step.time, &step.summary, &step.cause.title));
+        let (activities, unconnected) = split_by_activity(&steps);
+        if !activities.iter().any(|own| own.len() > 1 || own[0].command().is_some()) {
+            return None;
+        }
+
+        let places = by_heading(activities);
+        let mut trees: Vec<Tree<'a>> = places.iter().map(|(_, steps)| Tree::new(steps)).collect();
+        let mut omitted = selection::select(&mut trees, limit);
+        let mut threads: Vec<Thread<'a>> = (places.iter().zip(trees))
+            .map(|((heading, _), tree)| Thread {
+                heading: heading.clone(),
+                lines: tree.into_lines(),
+            })
+            .collect();
+        threads.retain(|thread| !thread.lines.is_empty());
+
+        let mut apart = first_of_each_rule(unconnected.into_iter().map(Line::apart).collect());
+        let significant = apart.partition_point(|line| line.severity() >= Severity::Medium);
+        omitted += apart.drain(significant.min(MAX_APART)..).len();
+        apart.sort_by_key(|line| line.time);
+
+        let indicators = Indicators::of(places.iter().flat_map(|(_, steps)| steps).copied());
+        Some(Self { threads, apart, omitted, indicators })
+    }
+
+    pub fn lines(&self) -> impl Iterator<Item = &Line<'a>> {
+        self.threads.iter().flat_map(|thread| &thread.lines).chain(&self.apart)
+    }
+}
+
+/// Returns the first line of each of the most severe rules, in order of time. These are the main
+/// steps of the story or, if no activity is confirmed, of all matches.
+pub fn main_steps(steps: &[Step], count: usize) -> Vec<Line<'_>> {
+    let lines = match Story::new(steps, usize::MAX) {
+        Some(story) => story.lines().cloned().collect(),
+        None => steps.iter().map(Line::new).collect(),
+    };
+
+    let mut lines = first_of_each_rule(lines);
+    lines.truncate(count);
+    lines.sort_by_key(|line| line.time);
+    lines
+}
+
+/// Returns the first line of each rule, the most severe first.
+fn first_of_each_rule(mut lines: Vec<Line<'_>>) -> Vec<Line<'_>> {
+    lines.sort_by_key(|line| (Reverse(line.severity()), line.time));
+    let mut rules = BTreeSet::new();
+    lines.retain(|line| line.cause.is_some_and(|cause| rules.insert(&cause.title)));
+    lines
+}
+
+/// Returns the steps of each confirmed activity, in the order in which those began, and the rest.
+fn split_by_activity<'a>(steps: &[&'a Step]) -> (Vec<Vec<&'a Step>>, Vec<&'a Step>) {
+    // An activity that has joined another has steps under both IDs. Its processes reveal that.
+    let traces = || steps.iter().filter_map(|step| step.trace.as_deref());
+    let mut threads = BTreeMap::<ActivityId, ActivityId>::new();
+    let mut owners = BTreeMap::<u64, ActivityId>::new();
+    for trace in traces().filter(|trace| trace.is_confirmed) {
+        threads.insert(trace.activity, trace.activity);
+        owners.extend(trace.process.into_iter().chain(trace.parent).map(|id| (id, trace.activity)));
+    }
+    for trace in traces() {
+        let mut processes = trace.process.into_iter().chain(trace.parent);
+        if let Some(owner) = processes.find_map(|id| owners.get(&id)) {
+            threads.entry(trace.activity).or_insert(*owner);
+        }
+    }
+
+    let mut positions = BTreeMap::new();
+    let mut connected: Vec<Vec<&Step>> = Vec::new();
+    let mut unconnected = Vec::new();
+    for &step in steps {
+        let Some(thread) = step.trace.as_ref().and_then(|trace| threads.get(&trace.activity))
+        else {
+            unconnected.push(step);
+            continue;
+        };
+        let position = *positions.entry(thread).or_insert(connected.len());
+        connected.resize_with(connected.len().max(position + 1), Vec::new);
+        connected[position].push(step);
+    }
+    (connected, unconnected)
+}
+
+/// Joins the activities that have the same heading, and keeps their steps in order of time.
+fn by_heading(activities: Vec<Vec<&Step>>) -> Vec<(String, Vec<&Step>)> {
+    let mut places: Vec<(String, Vec<&Step>)> = Vec::new();
+    for steps in activities {
+        let heading = heading(&steps);
+        match places.iter_mut().find(|(known, _)| known.eq_ignore_ascii_case(&heading)) {
+            Some((_, known)) => known.extend(steps),
+            None => places.push((heading, steps)),
+        }
+    }
+    for (_, steps) in &mut places {
+        steps.sort_by_key(|step| step.time);
+    }
+    places
+}
+
+/// Names where an activity took place, and as whom it began.
+fn heading(steps: &[&Step]) -> String {
+    let first =
+        |name: fn(&Step) -> &str| steps.iter().map(|step| name(step)).find(|own| !own.is_empty());
+    let account = first(|step| &step.parties.account);
+
+    match (first(|step| &step.parties.host), account, first(|step| &step.parties.source)) {
+        (Some(host), Some(account), _) => format!("{host}, as {}", local_name(account)),
+        (None, Some(account), Some(source)) => format!("{account}, from {source}"),
+        (host, account, _) => host.or(account).unwrap_or("An unnamed host").to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests;
