@@ -73,6 +73,7 @@ mod sites;
 mod sorting;
 mod source_status;
 mod storage_faults;
+mod stories;
 mod streams;
 mod tenants;
 mod tickets;

@@ -92,7 +92,9 @@ fn interrupt_request(cluster: &Cluster) {
 
     let guess = |secs, address: &str| {
         let name = format!("target-{}", address.replace('.', "-"));
-        sshd(secs, &name, &format!("Failed password for {name} from {address}"))
+        // A host's log goes to the division of its own address.
+        let host = address.replace(".0.3", ".0.9");
+        sshd(secs, &host, &format!("Failed password for {name} from {address}"))
     };
     let log: String =
         (0..60).flat_map(|secs| ATTACKERS.map(|address| guess(secs, address))).collect();

@@ -43,22 +43,39 @@ const RENEWAL_INTERVAL: Duration = Duration::from_secs(3_600);
 /// A site and its divisions, with the networks of each.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Layout {
-    /// A hash of the parts, or 0 for an undivided site.
+    /// A hash of the parts and of `follows_hosts`, or 0 for an undivided site.
     id: u32,
     /// The workload and the networks of the site, and then of each division.
     parts: Vec<(u32, Vec<IpNet>)>,
+    /// Whether one part takes all of a host's own logs, as its activities require. Older nodes read
+    /// layouts too, so only the ID records this.
+    #[serde(skip)]
+    follows_hosts: bool,
+}
+
+fn layout_id(parts: &[(u32, Vec<IpNet>)], follows_hosts: bool) -> u32 {
+    if parts.len() < 2 {
+        return 0;
+    }
+    // Numbers and networks always serialize.
+    let hash = hash_bytes(&serde_json::to_vec(parts).unwrap_or_default());
+    (hash.wrapping_add(follows_hosts.into()) % u64::from(MAX_ID)) as u32 + 1
 }
 
 impl Layout {
-    pub(crate) fn new(routes: &[SiteRoute]) -> Self {
+    pub(crate) fn new(view: &dyn ClusterView, routes: &[SiteRoute]) -> Self {
+        Self::of_routes(routes, !view.lacks(Feature::Activities))
+    }
+
+    fn of_routes(routes: &[SiteRoute], follows_hosts: bool) -> Self {
         let parts: Vec<_> =
             routes.iter().map(|route| (route.workload, route.networks.clone())).collect();
-        if parts.len() < 2 {
-            return Self { id: 0, parts };
-        }
-        // Numbers and networks always serialize.
-        let hash = hash_bytes(&serde_json::to_vec(&parts).unwrap_or_default());
-        Self { id: (hash % u64::from(MAX_ID)) as u32 + 1, parts }
+        Self { id: layout_id(&parts, follows_hosts), parts, follows_hosts }
+    }
+
+    /// Completes a layout that was read from its register.
+    fn restored(self) -> Self {
+        Self { follows_hosts: self.id == layout_id(&self.parts, true), ..self }
     }
 
     /// Returns whether all members tell layouts apart.
@@ -68,7 +85,7 @@ impl Layout {
 
     /// Returns the current layout that contains a site or division, and its index there.
     pub fn containing(view: &dyn ClusterView, workload: u32) -> Option<(Self, usize)> {
-        let layout = Self::new(&view.site_routes(&view.top_site(workload)?));
+        let layout = Self::new(view, &view.site_routes(&view.top_site(workload)?));
         let index = layout.workloads().position(|part| part == workload)?;
         Some((layout, index))
     }
@@ -92,8 +109,15 @@ impl Layout {
     }
 
     /// Returns the index of the division with the longest network that contains the event's source
-    /// or, failing that, its destination. The site itself takes all other events.
+    /// or, failing that, its destination. A host's own log goes by that host's address instead. The
+    /// site itself takes all other events.
     pub(crate) fn index_of(&self, event: &Event) -> usize {
+        if self.follows_hosts && event.is_from_host_log() {
+            // The destination is the logging host, except in logs with the events of Windows. Those
+            // have only its name.
+            let is_named = event.origin.product == "windows" || event.extra("EventID").is_some();
+            return self.division_of(event.dst.as_ref().filter(|_| !is_named)).unwrap_or(0);
+        }
         self.division_of(event.src.as_ref())
             .or_else(|| self.division_of(event.dst.as_ref()))
             .unwrap_or(0)
@@ -166,10 +190,11 @@ impl LayoutHistory {
     pub async fn get(&self, id: u32) -> Result<Option<Layout>, registers::Error> {
         let name = register_name(id);
         // A layout never changes, so any copy will do.
-        match self.registers.read_local(&name).await?.pop() {
-            Some(layout) => Ok(Some(layout)),
-            None => Ok(self.registers.read(&name).await?.pop()),
+        let mut layout = self.registers.read_local(&name).await?.pop();
+        if layout.is_none() {
+            layout = self.registers.read(&name).await?.pop();
         }
+        Ok(layout.map(Layout::restored))
     }
 }
 
@@ -183,8 +208,7 @@ mod tests {
     use domain::event::Origin;
     use domain::{Body, Text, Timestamp};
 
-    #[test]
-    fn longest_network_of_the_source_wins_over_the_destination() {
+    fn layout(follows_hosts: bool) -> Layout {
         let routes = [&[][..], &["10.0.0.0/8"], &["10.2.0.0/16"]].map(|networks| SiteRoute {
             name: Text::default(),
             workload: 0,
@@ -192,17 +216,45 @@ mod tests {
             is_returning: false,
             networks: networks.iter().map(|network| network.parse().unwrap()).collect(),
         });
+        Layout::of_routes(&routes, follows_hosts)
+    }
+
+    fn event(product: &'static str, src: &str, dst: &str) -> Event {
+        let mut event = Event::new(Timestamp::default(), Origin::new(product, ""), Body::Generic);
+        [event.src, event.dst] =
+            [src, dst].map(|name| Some(Endpoint { host: Host::parse(name), port: None }));
+        event
+    }
+
+    #[test]
+    fn longest_network_of_the_source_wins_over_the_destination() {
         for (src, dst, route) in [
             ("10.2.0.1", "10.1.0.1", 2),
             ("10.1.0.1", "10.2.0.1", 1),
             ("203.0.113.9", "10.2.0.1", 2),
             ("192.168.0.1", "gate", 0),
         ] {
-            let mut event =
-                Event::new(Timestamp::default(), Origin::new("zeek", "conn"), Body::Generic);
-            [event.src, event.dst] =
-                [src, dst].map(|name| Some(Endpoint { host: Host::parse(name), port: None }));
-            assert_eq!(Layout::new(&routes).index_of(&event), route, "{src} {dst}");
+            assert_eq!(layout(true).index_of(&event("zeek", src, dst)), route, "{src} {dst}");
+        }
+    }
+
+    #[test]
+    fn one_part_takes_all_of_a_hosts_logs() {
+        for (product, dst, route) in
+            [("linux", "10.1.0.1", 1), ("linux", "db1", 0), ("windows", "10.1.0.1", 0)]
+        {
+            let event = event(product, "10.2.0.1", dst);
+            assert_eq!(layout(true).index_of(&event), route, "{product} {dst}");
+            assert_eq!(layout(false).index_of(&event), 2);
+        }
+    }
+
+    #[test]
+    fn stored_layout_keeps_its_treatment_of_host_logs() {
+        for follows_hosts in [false, true] {
+            let stored = serde_json::to_vec(&layout(follows_hosts)).unwrap();
+            let read: Layout = serde_json::from_slice(&stored).unwrap();
+            assert_eq!(read.restored().follows_hosts, follows_hosts);
         }
     }
 }

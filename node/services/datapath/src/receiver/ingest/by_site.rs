@@ -168,7 +168,7 @@ impl Ingest {
         Ok(is_local.then(|| SiteTarget {
             is_replay: choice.is_replay,
             priority: choice.priority,
-            ..self.target(route, &Layout::new(&routes), SITE_INDEX)
+            ..self.target(route, &Layout::new(&*self.view, &routes), SITE_INDEX)
         }))
     }
 
@@ -206,7 +206,7 @@ impl Ingest {
         sources: &[SourceRange<'_>],
     ) -> Result<Vec<AnalyzedBy>, String> {
         let routes = self.routes(&choice.site)?;
-        let layout = Layout::new(&routes);
+        let layout = Layout::new(&*self.view, &routes);
         let target = |index: usize| SiteTarget {
             is_replay: choice.is_replay,
             priority: choice.priority,
@@ -278,7 +278,7 @@ impl Ingest {
     ) -> Result<(), String> {
         let attempt = || async {
             let routes = self.routes(&choice.site)?;
-            let layout = Layout::new(&routes);
+            let layout = Layout::new(&*self.view, &routes);
             // The site goes last, as in `deliver_once`. Only its entry counts the events.
             for (index, route) in routes.iter().enumerate().rev() {
                 let events = if index == SITE_INDEX { range.events } else { 0 };
