@@ -69,6 +69,9 @@
        CommandLine: net localgroup administrators bob /add}
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe',
+       CommandLine: 'net groups "Domain Admins" bob /add /domain'}
+    - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\net.exe',
        CommandLine: 'net localgroup Администраторы helper /add'}
     - {Channel: 'Microsoft-Windows-Sysmon/Operational', EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\net.exe',

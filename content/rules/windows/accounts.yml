@@ -128,7 +128,7 @@ detection:
     CommandLine|contains: group
     CommandLine|re|i: >-
       (?x)
-      \bnet1?(\.exe)?"?\s+(localgroup|group)\s.*(admin|remote|operator|schema|backup|
+      \bnet1?(\.exe)?"?\s+(localgroup|groups?)\s.*(admin|remote|operator|schema|backup|
       dnsadmins|utenti|utilisateurs|hyper-v).*\s/add\b
   option_shell:
     CommandLine|contains:
