@@ -21,7 +21,7 @@ use store::{LedgerEntry, Store};
 use tokio::time::timeout;
 
 /// Length of a line, in bytes.
-pub const LINE_LEN: u64 = 96;
+pub const LINE_LEN: u64 = 107;
 
 /// Time after which a client gives up on a chunk until its next operation.
 const SEND_TIMEOUT: Duration = Duration::from_secs(15);
@@ -108,6 +108,8 @@ fn format_line(line: u64, host: u32, truth: GroundTruth) -> String {
     let port = 10_000 + line % 50_000;
     let octet = |divisor: u32| 100 + host / divisor % 100;
     let address = format!("10.{}.{}.{}", octet(10_000), octet(100), octet(1));
+    // Each host has a server of its own, by whose address a site can be divided.
+    let server = format!("192.168.{}.{}", octet(100), octet(1));
     // The lengths match: `Accepted` with `jo` is as long as `Failed` with `root`.
     let (word, user) = match truth {
         GroundTruth::Benign => ("Accepted", "jo"),
@@ -116,8 +118,8 @@ fn format_line(line: u64, host: u32, truth: GroundTruth) -> String {
     };
 
     format!(
-        "Jan 10 {hour}:{minute:02}:{second:02} gate sshd[{process}]: {word} password for {user} \
-         from {address} port {port} ssh2\n"
+        "Jan 10 {hour}:{minute:02}:{second:02} {server} sshd[{process}]: {word} password for \
+         {user} from {address} port {port} ssh2\n"
     )
 }
 

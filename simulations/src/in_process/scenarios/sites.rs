@@ -15,9 +15,9 @@ pub struct Sites {
     divisions: Vec<String>,
 }
 
-/// Returns a network with one, two or four of the first hosts of the `ingest` workload.
+/// Returns a network with one, two or four of the first servers of the `ingest` workload.
 fn any_network() -> IpNet {
-    let host = IpAddr::from([10, 100, 100, 100 + pick(8) as u8]);
+    let host = IpAddr::from([192, 168, 100, 100 + pick(8) as u8]);
     IpNet::new_assert(host, 30 + pick(3) as u8).trunc()
 }
 
