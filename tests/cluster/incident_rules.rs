@@ -2,7 +2,7 @@
 
 use crate::support::cluster::Cluster;
 use crate::support::command::try_run;
-use crate::support::logs::{log_cleared, now};
+use crate::support::logs::{agent_silenced, now};
 use crate::support::mock::MockService;
 use crate::support::nodes::NODE_NAMES;
 use crate::support::queries::items;
@@ -62,8 +62,8 @@ impl Site {
     }
 
     /// Causes a High finding about `host`.
-    fn clear_log(&self, host: &str, hours_ago: i64) {
-        let record = log_cleared(host, &ago(hours_ago * HOUR).to_string());
+    fn attack(&self, host: &str, hours_ago: i64) {
+        let record = agent_silenced(host, &ago(hours_ago * HOUR).to_string());
         self.send(&format!("{host}-{hours_ago}.json"), [record.to_string()]);
     }
 
@@ -149,7 +149,7 @@ fn victims_and_entities_of_another_kind_are_left_alone() {
     let site = Site::start("__address__", "severity = 'high'");
 
     site.send("auth.log", break_in());
-    site.clear_log("ws1", 0);
+    site.attack("ws1", 0);
 
     assert_eq!(site.contained(), [ATTACKER]);
     assert!((0..3).all(|node| !site.cluster.log(node).contains("automatic response failed")));
@@ -158,8 +158,8 @@ fn victims_and_entities_of_another_kind_are_left_alone() {
 #[test]
 fn playbook_runs_once_despite_new_findings_merges_and_failover() {
     let site = Site::start("__host__", "severity = 'high'");
-    site.clear_log("ws1", 0);
-    site.clear_log("ws2", 0);
+    site.attack("ws1", 0);
+    site.attack("ws2", 0);
     let first = site.incident_of("ws1");
     let second = site.incident_of("ws2");
 
@@ -167,8 +167,8 @@ fn playbook_runs_once_despite_new_findings_merges_and_failover() {
     for (hours_ago, node) in (1..).zip(NODE_NAMES) {
         site.cluster.nodes.kill(node);
         site.cluster.settle();
-        site.clear_log("ws2", hours_ago);
-        site.clear_log(&format!("without-{node}"), 0);
+        site.attack("ws2", hours_ago);
+        site.attack(&format!("without-{node}"), 0);
         assert_eq!(site.service.count(node), 1);
         site.cluster.nodes.start(node);
         site.cluster.settle_all();
@@ -182,10 +182,10 @@ fn playbook_runs_once_despite_new_findings_merges_and_failover() {
 fn pruned_run_is_not_repeated() {
     let site = Site::start("__host__", "severity = 'high'");
     let cluster = &site.cluster;
-    site.clear_log("ws1", 0);
+    site.attack("ws1", 0);
     // A cancelled run leaves no outcome, so only its incident's history remembers it.
     cluster.set_up_responses(&format!("{}severity = 'high'", RULE.replace("false", "true")));
-    site.clear_log("ws2", 0);
+    site.attack("ws2", 0);
     let waiting = string(&cluster.json("respond list --output json")["runs"][0]["id"]);
     site.run(&format!("respond undo {waiting}"));
 
@@ -195,8 +195,8 @@ fn pruned_run_is_not_repeated() {
     }
     cluster.settle_all();
 
-    site.clear_log("ws1", 1);
-    site.clear_log("ws2", 1);
+    site.attack("ws1", 1);
+    site.attack("ws2", 1);
 
     let list = cluster.json("respond list --output json");
     assert!(items(&list["runs"]).all(|run| run["playbook"] == "other"));
@@ -210,7 +210,7 @@ fn closed_and_contained_incidents_start_nothing() {
     for (host, change) in
         [("ws1", "--status closed"), ("ws2", "--contained"), ("ws3", "--status in-progress")]
     {
-        site.clear_log(host, 0);
+        site.attack(host, 0);
         site.run(&format!("incidents set {} {change}", site.incident_of(host)));
     }
     assert!(site.contained().is_empty());
@@ -224,11 +224,11 @@ fn closed_and_contained_incidents_start_nothing() {
 fn noise_starts_the_playbook_only_on_request() {
     let site = Site::start("__host__", "severity = 'critical'");
     for hours_ago in (2..14).rev() {
-        site.clear_log("ws1", hours_ago);
+        site.attack("ws1", hours_ago);
     }
     let routine = site.incident_of("ws1");
     site.run(&format!("incidents set {routine} --status closed --reason false-positive"));
-    site.clear_log("ws1", 0);
+    site.attack("ws1", 0);
 
     for (filter, runs) in [
         ("", 0),
@@ -243,7 +243,7 @@ fn noise_starts_the_playbook_only_on_request() {
 #[test]
 fn relevance_filter_passes_an_incident_without_labels() {
     let site = Site::start("__host__", "severity = 'high'\nquery = 'relevance>=0.5'");
-    site.clear_log("ws1", 0);
+    site.attack("ws1", 0);
     site.cluster.settle();
     assert_eq!(site.contained().len(), 1);
 }

@@ -200,19 +200,29 @@ fn simultaneous_intrusions_are_separate_critical_incidents() {
     let campaigns = " --campaign intrusion".repeat(INTRUSIONS);
     let size = "--hours 3 --hosts 200 --users 150 --rate 0.01";
     cluster.run(&format!("generate --out logs --format windows {size}{campaigns}"));
-    // The servers that the intruders move on to have incidents of their own.
     let critical = |all: &Value| -> Value {
         let workstations = items(all).filter(|it| string(&it["entity"]).starts_with("ws"));
         workstations.filter(|it| it["severity"] == "Critical").cloned().collect()
     };
     let reported = critical(&cluster.json("detect --json --state state logs")["incidents"]);
-    let hosts: BTreeSet<String> = items(&reported).map(|it| string(&it["entity"])).collect();
-    assert_eq!((hosts.len(), ids(&reported).len()), (INTRUSIONS, INTRUSIONS), "{hosts:?}");
+    let workstations = |incident: &Value| {
+        let names = items(&incident["parties"]).map(|party| string(&party["name"]));
+        names.filter(|name| name.starts_with("ws")).collect::<Vec<_>>()
+    };
+    let hosts: BTreeSet<String> = items(&reported).flat_map(workstations).collect();
+    assert_eq!(hosts.len(), INTRUSIONS, "{hosts:?}");
+    // Intruders share an incident only if they have gone on to damage the same server.
+    for incident in items(&reported).filter(|incident| workstations(incident).len() > 1) {
+        assert_eq!((workstations(incident).len(), &incident["class"]), (2, &json!("impact")));
+    }
     let local = Cli { dir: cluster.dir(), place: ["--state", "state"] };
     assert_eq!(ids(&critical(&local.json("list"))), ids(&reported));
 
     cluster.run("send logs");
     cluster.settle();
     let all = [0, 1, 2].map(|node| ids(&critical(&cluster.get(node, "/api/v1/incidents"))));
-    assert!(all[0].len() == INTRUSIONS && all.iter().all(|ids| *ids == all[0]), "{all:?}");
+    assert!(
+        all[0].len() == ids(&reported).len() && all.iter().all(|ids| *ids == all[0]),
+        "{all:?}"
+    );
 }

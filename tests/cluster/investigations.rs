@@ -2,7 +2,7 @@
 
 use crate::support::cluster::Cluster;
 use crate::support::command::try_run;
-use crate::support::logs::log_cleared;
+use crate::support::logs::{agent_silenced, log_cleared};
 use crate::support::queries::{incident_id, items};
 use crate::support::scenarios::incident_pages::Page;
 use crate::support::scenarios::logons::{OUTSIDE, break_in};
@@ -119,10 +119,10 @@ fn queue_is_searched_sorted_and_triaged_in_bulk() {
     let cluster = Cluster::start_with(|nodes| nodes.configure_all(targets));
     // The old incident has the higher risk.
     for hour in 1..4 {
-        cluster.post_log(0, &log_cleared("old1", &format!("2025-03-01T0{hour}:00:00Z")));
+        cluster.post_log(0, &agent_silenced("old1", &format!("2025-03-01T0{hour}:00:00Z")));
     }
-    cluster.post_log(0, &log_cleared("new1", "2026-01-05T08:00:00Z"));
-    cluster.post_log(0, &log_cleared("new2", "2026-01-05T09:00:00Z"));
+    cluster.post_log(0, &agent_silenced("new1", "2026-01-05T08:00:00Z"));
+    cluster.post_log(0, &agent_silenced("new2", "2026-01-05T09:00:00Z"));
     cluster.settle();
     let ann = cluster.sign_in(1, "ann", "analyst");
 
@@ -144,7 +144,7 @@ fn queue_is_searched_sorted_and_triaged_in_bulk() {
     bulk(&[("act", "tag"), ("tags", "sweep")]);
 
     // An incident that has grown since it was selected must stay open.
-    cluster.post_log(0, &log_cleared("new2", "2026-01-05T10:00:00Z"));
+    cluster.post_log(0, &agent_silenced("new2", "2026-01-05T10:00:00Z"));
     cluster.settle();
     let next = bulk(&[("act", "close"), ("reason", "expected")]);
     assert!(ann.get(&next).body.contains("2 incidents closed; skipped 1"));

@@ -53,14 +53,14 @@ fn assert_parity(dir: &Path, layout: Layout, reader: &str, min_incidents: usize)
 fn three_regions_match_detect() {
     let temp = tempdir();
     generate(temp.path(), "11");
-    assert_parity(temp.path(), Layout::THREE_REGIONS, "us-1", 5);
+    assert_parity(temp.path(), Layout::THREE_REGIONS, "us-1", 4);
 }
 
 #[test]
 fn three_nodes_in_one_region_match_detect() {
     let temp = tempdir();
     generate(temp.path(), "12");
-    assert_parity(temp.path(), Layout::one_region(3), "eu-3", 5);
+    assert_parity(temp.path(), Layout::one_region(3), "eu-3", 4);
 }
 
 #[test]

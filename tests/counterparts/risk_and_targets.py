@@ -8,7 +8,7 @@ import time
 
 import jwt
 import pypdf
-from harness import Service, until
+from harness import Service, cleared, until
 from records import flow, guesses, process, send, ssh, sweep, utc
 
 NOW = int(time.time())
@@ -170,7 +170,10 @@ def acknowledgements(hook, incident):
 def check_response_targets(cluster, hook):
     chat = Service()
     cluster.run("notify", "add", "managers", "slack", chat.url, "--internal")
-    cluster.attack("late1")
+    # A tool that silences the host's security agent is a High finding.
+    cluster.call("POST", "/api/v1/logs", {
+        **cleared("late1"), "EventID": 5447, "SourceName": "Microsoft-Windows-Security-Auditing",
+        "FilterName": "Custom Outbound Filter"})
     late = incident(cluster, "host:late1", bool, node=0)
     warning = json.loads(until("a warning", lambda: acknowledgements(hook, late))[0])
     assert (warning["type"], warning["data"]["milestone"]) == ("response_target.at_risk", "acknowledge")

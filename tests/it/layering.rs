@@ -106,6 +106,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
         "serde",
         &[
+            "activities",
             "data-quality",
             "erasure",
             "search",

@@ -36,6 +36,8 @@ const STRING_EXEMPTIONS: &[(&str, &str, &str)] = &[
     ("docs/reference/formats.md", "/root/", "a folder that the audit daemon is to watch"),
     ("tests/it/tidy.rs", "/home/", "the entries of this very list"),
     ("tests/it/tidy.rs", "/root/", "the entries of this very list"),
+    ("tests/it/tidy.rs", "/tmp/", "the entries of this very list"),
+    ("engine/activities/src/programs.rs", "/tmp/", "the directories in which intruders put files"),
     ("engine/traffic/src/writers/auth_log.rs", "/home/", "a working directory in sudo's record"),
     ("engine/traffic/src/hosts/linux.rs", "/home/", "working directories in audit records"),
     ("engine/traffic/tests/golden/auth.log", "/home/", "a working directory in sudo's record"),

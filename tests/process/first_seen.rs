@@ -28,7 +28,10 @@ fn stranger_is_low_and_lists_the_steps_that_matched_no_rule() {
     let stranger = found.iter().find(|incident| incident.to_string().contains(STRANGER)).unwrap();
     assert_eq!(stranger["severity"], "Low");
     assert_eq!(stranger["first_seen_facts"]["at_site"], json!(ODD_SESSION_FACTS));
-    assert!(stranger["matched_rules"].to_string().contains("as kim: /opt/tool"), "{stranger}");
+    assert!(
+        stranger["matched_rules"].to_string().contains("kim ran through sudo: /opt/tool"),
+        "{stranger}"
+    );
     assert!(detect(&log, &[]).contains("at this site: network 198.51.0.0/16"));
 }
 

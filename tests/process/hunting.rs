@@ -160,6 +160,6 @@ fn windows_events_without_a_rule_say_what_happened() {
 
     let found = rows(&temp, "* | sort EventID | table summary");
 
-    assert_eq!(found[0][0], "dc1: windows logoff success as ann");
+    assert_eq!(found[0][0], "dc1: windows network logoff success as ann");
     assert_eq!(found[1][0], "dc1: system 7036, param1 Spooler, param2 stopped");
 }

@@ -14,7 +14,7 @@ fn readme_command_reports_the_sample_intrusion() {
 
     assert!(output.status.success(), "{}", text(&output.stderr));
     let report = text(&output.stdout);
-    for (severity, host) in [("CRITICAL", "ws002"), ("CRITICAL", "dc2"), ("LOW", "gate1")] {
+    for (severity, host) in [("CRITICAL", "ws002 and dc2"), ("LOW", "gate1")] {
         let is_title = |line: &str| line.starts_with(severity) && line.contains(host);
         assert!(report.lines().any(is_title), "{report}");
     }

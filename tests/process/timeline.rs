@@ -109,7 +109,7 @@ fn period_includes_its_start_and_excludes_its_end() {
 }
 
 #[test]
-fn process_shows_its_parent_chain() {
+fn hostile_process_is_preceded_by_its_ancestors() {
     let chain = [("winword.exe", "doc"), ("wscript.exe", "run"), ("evil.exe", "marked")];
     let temp = workspace(chain.into_iter().zip(1..).map(|((image, command), n)| {
         let mut record = process(n, image, command);
@@ -117,11 +117,15 @@ fn process_shows_its_parent_chain() {
         record["ParentProcessGuid"] = format!("guid{}", n - 1).into();
         record
     }));
+    let rules = RULES.replace("[attack.t1059]", "[attack.t1059, watchfire.hostile]");
+    fs::write(temp.path().join("rules.yml"), rules).unwrap();
 
     let rows = timeline(temp.path(), "--no-state");
 
-    let message = rows[0]["message"].as_str().unwrap();
-    assert!(message.contains("winword.exe > wscript.exe > "), "{message}");
+    assert_eq!(rows.len(), chain.len());
+    for (row, (image, _)) in rows.iter().zip(chain) {
+        assert!(row["message"].as_str().unwrap().contains(image), "{row}");
+    }
 }
 
 #[test]

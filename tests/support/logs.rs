@@ -15,6 +15,14 @@ pub fn log_cleared(host: &str, time: &str) -> Value {
     })
 }
 
+/// Returns a record of a tool that cuts off a host's security agent, which is a High finding.
+pub fn agent_silenced(host: &str, time: &str) -> Value {
+    json!({
+        "EventTime": time, "Hostname": host, "EventID": 5447, "Channel": "Security",
+        "FilterName": "Custom Outbound Filter",
+    })
+}
+
 /// Returns an sshd syslog line from `host`, `secs` seconds after [`START`].
 pub fn sshd(secs: i64, host: &str, message: &str) -> String {
     let time = formatting::time(domain::Timestamp::from_micros((START + secs) * 1_000_000));

@@ -1,44 +1,18 @@
 //! Records the matches and plain steps of placed events, and collects the results to publish.
 
 use crate::activity::{Evidence, PlainStep, StepId, Target};
+use crate::news::{FiledTerm, News};
 use crate::placement::Placement;
 use crate::record::SessionKind;
 use crate::table::{Activities, Node, Role};
 use domain::activity::{ActivityId, Observation, Reach, Trace, Weight};
 use domain::terms::{MAX_TERMS_PER_KIND, TermKind, TermRank};
 use domain::timeline::{Cause, Match};
-use domain::{FindingId, Severity, SiteId, Timestamp};
+use domain::{Severity, SiteId, Timestamp};
 
 /// The plain steps of one activity that join a timeline. The archive has the rest.
 const MAX_MAJOR_STEPS: usize = 256;
 const MAX_MINOR_STEPS: usize = 64;
-
-/// A term for the filing of a finding.
-#[derive(Debug)]
-pub struct FiledTerm {
-    pub finding: FindingId,
-    pub kind: TermKind,
-    pub rank: TermRank,
-    pub text: String,
-}
-
-/// The results that the caller must store.
-#[derive(Debug, Default)]
-pub struct News {
-    pub terms: Vec<FiledTerm>,
-    /// The plain steps of confirmed activities, each with the finding whose timeline it joins.
-    pub related: Vec<Match>,
-}
-
-impl News {
-    fn file(&mut self, evidence: &Evidence, kind: TermKind, text: String) {
-        // A finding with many activities must keep those that are hostile.
-        let is_hostile = evidence.weight == Weight::Hostile;
-        let severity = if is_hostile { Severity::Critical } else { evidence.severity };
-        let rank = TermRank::new(severity, evidence.time);
-        self.terms.push(FiledTerm { finding: evidence.finding, kind, rank, text });
-    }
-}
 
 impl Activities {
     pub fn take_news(&mut self) -> News {
@@ -95,8 +69,9 @@ impl Activities {
         target: Target,
     ) {
         let targets = &mut self.edit(site, id).targets;
-        targets
-            .retain(|(_, own)| own.host != target.host || own.is_execution > target.is_execution);
+        targets.retain(|(_, own)| {
+            own.host != target.host || (own.is_execution && !target.is_execution)
+        });
         if targets.len() == MAX_TERMS_PER_KIND {
             targets.remove(0);
         }

@@ -18,6 +18,7 @@ pub(crate) enum KeyKind {
     Credential = 6,
     File = 7,
     Arguments = 8,
+    RemoteFile = 9,
 }
 
 /// The host within which a key is unique, or the whole site for cloud logs.

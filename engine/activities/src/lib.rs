@@ -10,13 +10,15 @@
 //! latest plain steps, which join the timeline of a finding once the activity is confirmed.
 //! [`Routines`] tells which matches are usual.
 //!
-//! Start reading at `placement.rs`. Links between hosts are derived in `incidents`.
+//! Start reading at `placement.rs`. An activity continues on another host only if that runs a file
+//! which it named. All other links between hosts are derived in `incidents`.
 
 mod activity;
 mod checkpoint;
 mod commands;
 mod evidence;
 mod key;
+mod news;
 mod placement;
 mod programs;
 mod record;
@@ -25,7 +27,7 @@ mod table;
 
 pub use activity::Evidence;
 pub use checkpoint::SavedEntry;
-pub use evidence::{FiledTerm, News};
+pub use news::{FiledTerm, News};
 pub use placement::Placement;
 pub use programs::is_system_path;
 pub use routines::Routines;

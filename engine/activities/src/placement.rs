@@ -1,7 +1,7 @@
 //! Finds the activity of an event, and notes what later events can be connected through.
 
 use crate::activity::{StepId, Target};
-use crate::key::{Key, KeyKind, hash_folded};
+use crate::key::{Key, KeyKind, Scope, hash_folded};
 use crate::record::{Operation, Process, Record, Session, SessionKind, Start};
 use crate::table::{Activities, Node, Role};
 use crate::{commands, programs};
@@ -9,6 +9,7 @@ use domain::activity::{Action, ActivityId, Link, Trace};
 use domain::entropy::mix64;
 use domain::event::{Value, file_name};
 use domain::{Event, Host, RuleHit, Severity, SiteId, Text, Timestamp};
+use identity::short_name;
 
 /// The time within which two logs record the start of one process or session, in seconds.
 const SAME_START_SECS: f64 = 5.0;
@@ -216,6 +217,22 @@ impl Placer<'_, '_> {
         installed.or_else(planted)
     }
 
+    /// Returns the key of a file that is to run on `host`. It is unique within the site.
+    fn remote_file_key(&self, host: &str, path: &str) -> Key {
+        let scope = Scope::new(hash_folded(&short_name(host)), self.event.is_untrusted());
+        scope.text(KeyKind::RemoteFile, programs::path_ending(path))
+    }
+
+    /// Returns the step on another host that had this host run a file of the command. An
+    /// administrator's step links nothing.
+    fn remote_command(&self, start: &Start<'_>) -> Option<Cause> {
+        let host = start.host?;
+        let mut files = commands::plantable_files(start.command);
+        let node = files.find_map(|path| self.find(self.remote_file_key(host, path)))?;
+        let cause = Cause { link: Some(Link::RemoteExecution), ..node.into() };
+        self.is_confirmed(node.activity).then_some(cause)
+    }
+
     /// Returns the record's session if all of it is one activity.
     fn shared_session(&mut self) -> Option<Cause> {
         let Session { key, kind } = self.record.session?;
@@ -280,19 +297,20 @@ impl Placer<'_, '_> {
         let known = self.find_process(process).filter(is_recent);
         let id = known.and_then(|node| node.process).unwrap_or_else(|| self.process_id(process));
 
+        let is_scheduled = start.parent.is_some_and(|own| {
+            programs::is_scheduler(own.program) || programs::is_remote_shell(own.program)
+        });
         let parent = self.cause_of_parent(start);
         let by_process = parent
             .or_else(|| self.planted_file(process.program))
-            .or_else(|| self.planted_command(start.command));
+            .or_else(|| self.planted_command(start.command))
+            .or_else(|| self.remote_command(start).filter(|_| is_scheduled));
         let inherited = self.prefer_session(by_process);
 
         // A launcher that an attacker has started may be a hollowed shell.
         let is_launcher = programs::is_launcher(process.program)
             && self.severity < Severity::Medium
             && !parent.is_some_and(|parent| self.is_confirmed(parent.activity));
-        let is_scheduled = start.parent.is_some_and(|own| {
-            programs::is_scheduler(own.program) || programs::is_remote_shell(own.program)
-        });
         let cause = match (inherited.filter(|_| !is_launcher), known) {
             (Some(cause), Some(node)) => {
                 self.table.merge(self.site, node.activity, cause.activity);
@@ -393,6 +411,9 @@ impl Placer<'_, '_> {
                 if let Action::Command { line, .. } = &trace.action
                     && let Some(host) = commands::remote_target(program, line)
                 {
+                    for path in commands::plantable_files(line) {
+                        self.plant(cause, self.remote_file_key(&host, path));
+                    }
                     self.add_target(cause, Target { host, is_execution: true });
                 }
             }

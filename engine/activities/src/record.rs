@@ -91,6 +91,8 @@ pub(crate) struct Start<'e> {
     pub command: &'e str,
     pub parent: Option<Process<'e>>,
     pub parent_command: &'e str,
+    /// The host's name, if its log has it.
+    pub host: Option<&'e str>,
 }
 
 impl<'e> Record<'e> {

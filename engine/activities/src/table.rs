@@ -3,8 +3,8 @@
 //! A *node* is an entry of that index: a process, a session, or something that was planted.
 
 use crate::activity::Activity;
-use crate::evidence::News;
 use crate::key::Key;
+use crate::news::News;
 use crate::record::SessionKind;
 use domain::activity::{ActivityId, CONFIRMATION_SECS, Link};
 use domain::timeline::Match;

@@ -252,6 +252,23 @@ fn remote_execution_is_filed_with_the_finding() {
 }
 
 #[test]
+fn confirmed_activity_continues_on_the_host_that_runs_its_file() {
+    for (host, is_hostile, is_linked) in
+        [("FS2.corp.example", true, true), ("fs3", true, false), ("fs2", false, false)]
+    {
+        let mut site = Site::new();
+        if is_hostile {
+            site.run_hostile("cmd.exe", "m.exe sekurlsa");
+        }
+        let source = site.run("cmd.exe", r"at.exe \\fs2 09:53 C:\Temp\w.exe");
+
+        site.host = host;
+        let started = site.run(SERVICES, r"C:\Temp\w.exe");
+        assert_eq!(started.activity == source.activity, is_linked, "{host} {is_hostile}");
+    }
+}
+
+#[test]
 fn encoded_powershell_is_decoded() {
     let decoded = commands::readable("powershell -Enc dwBoAG8AYQBtAGkA");
     assert_eq!(decoded, "powershell -Enc (decoded) whoami");
@@ -309,7 +326,7 @@ fn aws_call(user: &str, address: &str, keys: [&str; 2]) -> Event {
     event.user = Some(user.into());
     event.src = Some(domain::Endpoint { host: domain::Host::parse(address), port: None });
     let names = ["userIdentity.accessKeyId", "responseElements.credentials.accessKeyId"];
-    let fields = names.into_iter().zip(keys).chain([("api.operation", "Call")]);
+    let fields = [("api.operation", "Call")].into_iter().chain(names.into_iter().zip(keys));
     let fields = fields.filter(|(_, value)| !value.is_empty());
     event.extra.extend(fields.map(|(name, value)| (name.into(), Value::from(value))));
     event

@@ -187,6 +187,7 @@ pub enum Link {
     PlantedProgram,
     Installation,
     Logon,
+    RemoteExecution,
 }
 
 impl Link {
@@ -196,6 +197,7 @@ impl Link {
             Self::PlantedProgram => "runs a file that an earlier step wrote or named",
             Self::Installation => "runs a service or task that an earlier step created",
             Self::Logon => "in the same logon session",
+            Self::RemoteExecution => "started by an earlier step on another host",
         }
     }
 }

@@ -13,7 +13,7 @@ pub use indicators::Indicators;
 use domain::activity::ActivityId;
 use domain::timeline::{Cause, Step};
 use domain::{Severity, Timestamp};
-use identity::local_name;
+use identity::short_name;
 use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -158,7 +158,8 @@ fn first_of_each_rule(mut lines: Vec<Line<'_>>) -> Vec<Line<'_>> {
     lines
 }
 
-/// Returns the steps of each confirmed activity, in the order in which those began, and the rest.
+/// Returns the steps of each confirmed activity on each host, in the order in which those began,
+/// and the rest.
 fn split_by_activity<'a>(steps: &[&'a Step]) -> (Vec<Vec<&'a Step>>, Vec<&'a Step>) {
     // An activity that has joined another has steps under both IDs. Its processes reveal that.
     let traces = || steps.iter().filter_map(|step| step.trace.as_deref());
@@ -184,7 +185,8 @@ fn split_by_activity<'a>(steps: &[&'a Step]) -> (Vec<Vec<&'a Step>>, Vec<&'a Ste
             unconnected.push(step);
             continue;
         };
-        let position = *positions.entry(thread).or_insert(connected.len());
+        let position =
+            *positions.entry((thread, short_name(&step.parties.host))).or_insert(connected.len());
         connected.resize_with(connected.len().max(position + 1), Vec::new);
         connected[position].push(step);
     }
@@ -207,6 +209,11 @@ fn by_heading(activities: Vec<Vec<&Step>>) -> Vec<(String, Vec<&Step>)> {
     places
 }
 
+/// Logs differ in whether they name an account's domain.
+fn without_domain(account: &str) -> &str {
+    account.rsplit_once('\\').map_or(account, |(_, name)| name)
+}
+
 /// Names where an activity took place, and as whom it began.
 fn heading(steps: &[&Step]) -> String {
     let first =
@@ -214,7 +221,7 @@ fn heading(steps: &[&Step]) -> String {
     let account = first(|step| &step.parties.account);
 
     match (first(|step| &step.parties.host), account, first(|step| &step.parties.source)) {
-        (Some(host), Some(account), _) => format!("{host}, as {}", local_name(account)),
+        (Some(host), Some(account), _) => format!("{host}, as {}", without_domain(account)),
         (None, Some(account), Some(source)) => format!("{account}, from {source}"),
         (host, account, _) => host.or(account).unwrap_or("An unnamed host").to_owned(),
     }

@@ -445,7 +445,7 @@ impl RuleSet {
     /// Returns this set and the built-in host rules that apply to `event`.
     fn sets_for(&self, event: &domain::Event) -> impl Iterator<Item = &Self> {
         let system = system_index(event).filter(|_| self.includes_host_rules);
-        std::iter::once(self).chain(system.map(|system| Self::host_rules(system)))
+        std::iter::once(self).chain(system.map(Self::host_rules))
     }
 
     /// Returns the intent that the rule of a hit on `event` declares.

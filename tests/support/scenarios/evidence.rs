@@ -61,11 +61,11 @@ pub fn finding_id(dir: &Path, entity: &str, store_args: &[&str]) -> String {
     found[0]["id"].as_str().unwrap().to_owned()
 }
 
-/// Asserts that each host has its own High incident, and the attacker a Critical one.
+/// Asserts that each host has its own Medium incident, and the attacker a Critical one.
 pub fn assert_separate(incidents: &Value) {
     let incidents = incidents.as_array().unwrap();
     assert_eq!(incidents.len(), HOSTS + 1);
     assert!(incidents.iter().all(|one| one["actor_count"] == 1));
     let count = |severity: &str| incidents.iter().filter(|one| one["severity"] == severity).count();
-    assert_eq!([count("High"), count("Critical")], [HOSTS, 1]);
+    assert_eq!([count("Medium"), count("Critical")], [HOSTS, 1]);
 }

@@ -110,7 +110,12 @@ impl<'e> Fields<'e> {
     fn operation(&self, scope: Scope) -> Operation<'e> {
         if let Some(command) = text(self.command) {
             let parent_command = text(self.parent_command).unwrap_or("");
-            return Operation::Start(Start { command, parent: self.parent(scope), parent_command });
+            return Operation::Start(Start {
+                command,
+                parent: self.parent(scope),
+                parent_command,
+                host: None,
+            });
         }
         if let Some(address) = text(self.address)
             && let Some(port) = number(self.port).and_then(|port| port.try_into().ok())

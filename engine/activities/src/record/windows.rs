@@ -175,6 +175,7 @@ impl<'e> Reader<'e> {
             command: text(fields.command).unwrap_or(""),
             parent,
             parent_command: text(fields.parent_command).unwrap_or(""),
+            host: text(fields.computer),
         };
         (process, session, Operation::Start(start))
     }

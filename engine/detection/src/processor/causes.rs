@@ -8,13 +8,20 @@ use super::{FinalizedBatch, ShardVerdict, VerdictProcessor};
 use crate::ensemble::{finalize_verdict, min_rule_severity};
 use activities::{Evidence, FiledTerm, Placement, SavedEntry};
 use domain::activity::{Observation, Trace, Weight};
+use domain::event::AuthOutcome;
 use domain::terms::{TermKind, TermRank};
-use domain::{Event, EventBatch, FindingId, RuleHit, Severity, SiteId, Verdict, codec};
+use domain::{Body, Event, EventBatch, FindingId, RuleHit, Severity, SiteId, Verdict, codec};
 use features::state::{StateEntry, StateKind};
 use rules::Intent;
 
-/// The level from which a rule that declares no intent counts as hostile.
-const HOSTILE_LEVEL: Severity = Severity::High;
+/// Returns the level from which a rule that declares no intent counts as hostile. Many community
+/// rules of level High also match ordinary work, but such a match on a logon is a break-in.
+fn hostile_level(event: &Event) -> Severity {
+    match &event.body {
+        Body::Authentication(logon) if logon.outcome == AuthOutcome::Success => Severity::High,
+        _ => Severity::Critical,
+    }
+}
 
 /// The weight of a verdict as evidence against its activity.
 pub(super) struct WeighedVerdict {
@@ -59,7 +66,7 @@ impl VerdictProcessor {
     ) -> (Weight, Severity) {
         match self.rules.intent(hit, event) {
             Some(Intent::Hostile) => (Weight::Hostile, hit.severity),
-            None if hit.severity >= HOSTILE_LEVEL => (Weight::Hostile, hit.severity),
+            None if hit.severity >= hostile_level(event) => (Weight::Hostile, hit.severity),
             None => (Weight::Unusual, hit.severity),
             Some(Intent::DualUse) => {
                 let is_usual = self.routines.is_usual(site, event, &hit.id);

@@ -16,6 +16,7 @@ use domain::targets::{target_counts, target_host};
 use domain::terms::{TermKind, Terms};
 use domain::{Filings, Finding, FindingClass, Host, Incident, Severity, Text};
 use formatting::{number, truncate};
+use identity::{may_be_same_host, short_name};
 use rules::pack;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -371,9 +372,21 @@ fn break_in_title(findings: &[&Finding], filings: &Filings) -> Option<String> {
     Some(with_detail(title, &source.map_or(String::new(), |source| format!(" from {source}"))))
 }
 
-/// Returns the title for a confirmed intrusion, which names its most harmful step.
-fn confirmed_title(worst_step: &Finding, filings: &Filings) -> String {
+/// Returns the title for a confirmed intrusion, which names its most harmful step. `origin` is the
+/// host or account on which it began.
+fn confirmed_title(origin: &Entity, worst_step: &Finding, filings: &Filings) -> String {
     let activity = worst_activity(&[worst_step], filings);
+    if let (Entity::Host(first), Entity::Host(second)) = (origin, &worst_step.entity)
+        && let (Host::Name(first), Host::Name(second)) = (first, second)
+        && !may_be_same_host(first, second)
+    {
+        return format!(
+            "Intrusion on {} and {}: {activity}",
+            short_name(first),
+            short_name(second)
+        );
+    }
+
     let title = about(&worst_step.entity, &format!(" is likely compromised: {activity}"));
     if fits(&title) && worst_step.severity >= Severity::High {
         title
@@ -391,9 +404,12 @@ pub(super) fn title(
     filings: &Filings,
 ) -> String {
     // The title of an intrusion from outside names its source.
-    let worst_step = worst_step.filter(|_| matches!(group.key, IncidentKey::Internal(_)));
+    let confirmed = || match &group.key {
+        IncidentKey::Internal(origin) => Some(confirmed_title(origin, worst_step?, filings)),
+        _ => None,
+    };
     let title = break_in_title(&group.findings, filings)
-        .or_else(|| Some(confirmed_title(worst_step?, filings)))
+        .or_else(confirmed)
         .unwrap_or_else(|| activity(group, actors, filings));
 
     // Many rules end with examples in parentheses, which a title can do without.

@@ -77,6 +77,7 @@ impl Attempt {
                 || filing.host_name.is_some()
                 || filing.terms.top_users().next().is_some()
                 || filing.terms.of(TermKind::Destination).next().is_some()
+                || filing.terms.of(TermKind::Activity).next().is_some()
         });
         let is_plain = !is_known
             && triage.get(&finding.id).and_then(TriageState::current_severity).is_none()

@@ -46,9 +46,9 @@ const CLASSES: [Class; 9] = [
     Class::CommandAndControl,
 ];
 const TERMS: [(TermKind, &str); 11] = [
-    (TermKind::Activity, "0000000000000001 high hostile"),
-    (TermKind::Activity, "0000000000000001 high unusual"),
-    (TermKind::Activity, "0000000000000002 medium unusual 60"),
+    (TermKind::Activity, "0000000000000001 High hostile"),
+    (TermKind::Activity, "0000000000000001 High unusual"),
+    (TermKind::Activity, "0000000000000002 Medium unusual 60"),
     (TermKind::Reach, "0000000000000001 0 execution web1"),
     (TermKind::Alias, "10.0.0.1"),
     (TermKind::Alias, "45.0.0.1"),

@@ -57,7 +57,8 @@ fn every_rule_is_complete() {
 
 #[test]
 fn every_host_and_cloud_rule_declares_its_intent() {
-    let directories = ["agents/", "cloud/", "identity/", "linux/", "windows/"];
+    let directories =
+        ["agents/falco", "agents/osquery", "cloud/", "identity/", "linux/", "windows/"];
     let mut checked = 0;
     for (file, yaml) in built_in::rules() {
         if !directories.iter().any(|directory| file.contains(directory)) {

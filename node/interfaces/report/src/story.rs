@@ -1,6 +1,6 @@
 //! Renders the [story](Story) of an intrusion as HTML, for the report and the console, and as JSON.
 
-use crate::terminal::time_json;
+use crate::timeline::time_json;
 use domain::Timestamp;
 use domain::timeline::Step;
 use formatting::{plural, severity_key, time, visible};
@@ -84,7 +84,9 @@ pub fn story_html(story: &Story<'_>, link: &dyn Fn(&str) -> Option<String>) -> M
                     @for (kind, values) in story.indicators.lists() {
                         dt { (kind) }
                         dd.mono {
-                            @for value in values { div { a href=[link(value)] { (visible(value)) } } }
+                            @for value in values {
+                                div { a href=[link(value)] { (visible(value)) } }
+                            }
                         }
                     }
                 }

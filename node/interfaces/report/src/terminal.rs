@@ -15,11 +15,12 @@ mod story;
 
 use crate::accounts::{advice, factors};
 use crate::model::{MissingVoter, RunState, SourceReport};
+use crate::timeline::time_json;
 use crate::words::{self, absence};
 use crate::{RunReport, digest};
 use detection::tally::{AccountRisk, NewDevice, RiskLevel};
+use domain::EventClass;
 use domain::verdict::Absence;
-use domain::{EventClass, Timestamp};
 use formatting::{list, number, percent, plural, span, time, visible};
 use incidents::show_run;
 pub use incidents::{
@@ -381,10 +382,6 @@ fn next_steps(page: &mut TextPage, report: &RunReport) {
             page.note("Output", "add --out FILE.jsonl for OCSF findings, one JSON object per line")
         }
     }
-}
-
-pub(crate) fn time_json(at: Timestamp) -> Value {
-    json!({ "time": time(at), "micros": at.micros() })
 }
 
 fn account_json(account: &AccountRisk) -> Value {

@@ -3,6 +3,7 @@
 
 use crate::evidence::is_superseded;
 use domain::{EventClass, Example, FindingClass, Severity, Timestamp, technique};
+use serde_json::{Value, json};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -43,6 +44,11 @@ impl TimelineStep<'_> {
         let tactic = self.technique.and_then(|id| technique::TACTICS.get(technique::tactic(id)));
         tactic.is_some_and(|tactic| tactic.classes.contains(&FindingClass::LateralMovement))
     }
+}
+
+/// Returns a time both as text and in microseconds.
+pub(crate) fn time_json(at: Timestamp) -> Value {
+    json!({ "time": formatting::time(at), "micros": at.micros() })
 }
 
 /// Builds a timeline from an incident's examples, keeping the most severe step for each rule and

@@ -156,13 +156,7 @@ impl IncidentClient<'_> {
             Err(rpc::Error::Unsupported(_)) => self.call(IncidentRequest::Steps(findings)).await?,
             response => response?,
         };
-        match response {
-            IncidentResponse::TracedSteps(steps) => {
-                Ok(steps.into_iter().map(|(step, trace)| Step { trace, ..step }).collect())
-            }
-            IncidentResponse::Steps(steps) => Ok(steps),
-            other => Err(rpc::Error::unexpected(&other)),
-        }
+        response.into_steps()
     }
 
     /// Opens an incident by hand, without a detection.

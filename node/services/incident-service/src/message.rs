@@ -246,6 +246,19 @@ pub enum IncidentResponse {
     TracedSteps(Vec<(Step, Option<Box<Trace>>)>),
 }
 
+impl IncidentResponse {
+    /// Returns the steps of either response that has them.
+    pub(crate) fn into_steps(self) -> Result<Vec<Step>, rpc::Error> {
+        match self {
+            Self::TracedSteps(steps) => {
+                Ok(steps.into_iter().map(|(step, trace)| Step { trace, ..step }).collect())
+            }
+            Self::Steps(steps) => Ok(steps),
+            other => Err(rpc::Error::unexpected(&other)),
+        }
+    }
+}
+
 /// What an action has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {

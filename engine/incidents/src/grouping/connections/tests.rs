@@ -60,7 +60,7 @@ fn only_connected_matches_raise_each_other() {
     for (activities, expected) in [([1, 2, 3], Severity::Medium), ([1, 1, 1], Severity::High)] {
         let mut site = Site::default();
         for (class, activity) in TACTICS.into_iter().zip(activities) {
-            site.add("ws1", class, &format!("{activity} medium unusual"));
+            site.add("ws1", class, &format!("{activity} Medium unusual"));
         }
         assert_eq!(site.severities(), [expected], "{activities:?}");
     }
@@ -70,7 +70,7 @@ fn only_connected_matches_raise_each_other() {
 fn routine_matches_confirm_nothing() {
     let mut site = Site::default();
     for class in TACTICS {
-        site.add("ws1", class, "1 high routine");
+        site.add("ws1", class, "1 High routine");
     }
     assert_eq!(site.severities(), [Severity::Medium]);
 }
@@ -79,8 +79,8 @@ fn routine_matches_confirm_nothing() {
 fn dual_use_match_counts_in_full_beside_a_hostile_one() {
     for (activity, expected) in [(2, Severity::Medium), (1, Severity::Critical)] {
         let mut site = Site::default();
-        site.add("ws1", FindingClass::Execution, "1 medium hostile");
-        site.add("ws1", FindingClass::CredentialTheft, &format!("{activity} high unusual"));
+        site.add("ws1", FindingClass::Execution, "1 Medium hostile");
+        site.add("ws1", FindingClass::CredentialTheft, &format!("{activity} High unusual"));
         assert_eq!(site.severities(), [expected]);
     }
 }
@@ -90,9 +90,9 @@ fn remote_execution_joins_the_activity_that_it_started() {
     // The command ran after 600 seconds. Only the first activity began soon after it.
     for (start, expected) in [(660, 1), (300, 2), (9_000, 2)] {
         let mut site = Site::default();
-        let source = site.add("ws1", FindingClass::CredentialTheft, "1 medium hostile");
+        let source = site.add("ws1", FindingClass::CredentialTheft, "1 Medium hostile");
         site.file(source, TermKind::Reach, "1 600 execution fs2");
-        site.add("fs2", FindingClass::Persistence, &format!("2 medium unusual {start}"));
+        site.add("fs2", FindingClass::Persistence, &format!("2 Medium unusual {start}"));
         assert_eq!(site.incidents().len(), expected, "{start}");
     }
 }
@@ -100,8 +100,8 @@ fn remote_execution_joins_the_activity_that_it_started() {
 #[test]
 fn administrator_who_runs_a_program_elsewhere_joins_no_hosts() {
     let mut site = Site::default();
-    let source = site.add("ws1", FindingClass::Execution, "1 medium unusual");
+    let source = site.add("ws1", FindingClass::Execution, "1 Medium unusual");
     site.file(source, TermKind::Reach, "1 600 execution fs2");
-    site.add("fs2", FindingClass::Persistence, "2 medium unusual 660");
+    site.add("fs2", FindingClass::Persistence, "2 Medium unusual 660");
     assert_eq!(site.severities(), [Severity::Medium; 2]);
 }

@@ -1,11 +1,11 @@
 //! Renders incidents and their recommended actions as text and as JSON.
 
+use super::TerminalStyle;
 use super::lines::{TextPage, shorten};
 use super::story::{MAX_LINES, show_story};
-use super::{TerminalStyle, time_json};
 use crate::evidence::{is_superseded, rule_name, rules_json};
 use crate::story::steps_json;
-use crate::timeline::{TimelineStep, highlights, steps, without_repeats};
+use crate::timeline::{TimelineStep, highlights, steps, time_json, without_repeats};
 use crate::{IncidentEvidence, RunReport};
 use domain::evidence::matched_rules;
 use domain::{Example, Incident, Severity};

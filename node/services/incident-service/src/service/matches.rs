@@ -1,16 +1,15 @@
 //! Gathers a finding's *matches*: its events, which stay on the nodes that analyzed them.
 
 use super::IncidentService;
-use crate::client::IncidentClient;
 use crate::limits::{PEER_TIMEOUT, STEPS_TIMEOUT, TIMELINE_PAGE_BYTES};
 use crate::{IncidentRequest, IncidentResponse, local};
 use cluster::rpc;
+use coordination::features::Feature;
 use domain::FindingId;
 use domain::timeline::{Match, Step};
 use futures_util::future::join_all;
 use incidents::IncidentId;
 use store::StoreView;
-use tokio::time::timeout;
 
 impl IncidentService {
     async fn own_steps(&self, findings: Vec<FindingId>) -> Result<Vec<Step>, rpc::Error> {
@@ -43,15 +42,17 @@ impl IncidentService {
     pub async fn steps(&self, findings: Vec<FindingId>) -> Vec<Step> {
         let mut steps = self.own_steps(findings.clone()).await.unwrap_or_default();
 
+        let request = if self.deps.view.lacks(Feature::Activities) {
+            IncidentRequest::Steps(findings)
+        } else {
+            IncidentRequest::TracedSteps(findings)
+        };
         let peers = self.deps.view.live_peers();
         let calls = peers.iter().map(|peer| {
-            let client = IncidentClient { transport: &self.deps.transport, address: &peer.address };
-            timeout(STEPS_TIMEOUT, client.steps(findings.clone()))
+            rpc::call::<Self>(&self.deps.transport, &peer.address, &request, STEPS_TIMEOUT)
         });
         for response in join_all(calls).await {
-            if let Ok(Ok(further)) = response {
-                steps.extend(further);
-            }
+            steps.extend(response.and_then(IncidentResponse::into_steps).unwrap_or_default());
         }
         steps
     }
