@@ -8,6 +8,7 @@ mod os;
 #[path = "../support/mod.rs"]
 mod support;
 
+mod activities;
 mod api_calls;
 mod archive;
 mod bench;
