@@ -59,14 +59,13 @@ fn analyst_traces_an_intrusion_from_the_queue() {
     // How did the intruder get in?
     search_queue(&ann, &format!("host={host}* severity>=high"));
     ann.click("#incident-rows a.name");
-    ann.wait_for_text("#picture li:first-child", "Office application spawned");
+    ann.wait_for_text("#story", "WINWORD.EXE");
+    ann.wait_for_text("#story .depth-1", "Office application spawned");
     let incident = ann.url();
-    ann.click("#picture li:first-child summary");
-    ann.wait_for_text("#picture li:first-child", "WINWORD.EXE > ");
 
     // Which accounts and hosts were touched?
     for name in [host, account] {
-        ann.wait_for_text(&format!("#picture [data-lane='{name}'] a"), name);
+        ann.wait_for_text("#story h3", name);
     }
     ann.click("#search-logons");
     ann.wait_for_text("#event-table", "svc-monitor");

@@ -21,13 +21,14 @@ use super::finding_actions::{Proposal, proposed_exceptions};
 use super::finding_cache::FindingSnapshot;
 use super::widgets::{badge, error_panel, incident_url, time_tag};
 use super::{Console, PageContent, PageRequest, responses};
+use admin::incident_timeline::AttackSteps;
 use cluster::replication::ReplicatedFinding;
 use domain::{Example, FindingId, Timestamp};
 use formatting::{duration, list, plural, visible};
 use futures_util::future::join_all;
 use incident_service::SettledKey;
 use incidents::targets::ResponseTargets;
-use incidents::{ClosingReason, IncidentRecord, TriageStatus};
+use incidents::{ClosingReason, HistoryItem, IncidentRecord, TriageStatus};
 use loading::{Examples, Loaded};
 use maud::{Markup, html};
 use std::collections::{BTreeSet, HashSet};
@@ -221,25 +222,8 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         };
 
     let related = context::related_incidents(&case);
-    // An incident that an analyst opened has no detections to show.
-    let left = if case.findings.iter().all(|finding| finding.verdicts() == 0) {
-        vec![annotations::pins(&case, &history), triage::history(&case, &history)]
-    } else {
-        let lead = story::explanation(&case, evidence.first(), explained.as_deref(), &problems);
-        let mut left = vec![picture::render(&case, &steps), annotations::pins(&case, &history)];
-        match story::intrusion(&case, &steps) {
-            Some(intrusion) => left.extend([intrusion, lead, triage::history(&case, &history)]),
-            None => left.extend([
-                lead,
-                story::summary(&case, &evidence),
-                triage::history(&case, &history),
-                story::rules(&case, &evidence),
-                story::timeline(&case, &evidence),
-            ]),
-        }
-        left.extend([story::raw(&case, &evidence), context::findings(&case)]);
-        left
-    };
+    let lead = story::explanation(&case, evidence.first(), explained.as_deref(), &problems);
+    let left = main_column(&case, &steps, &history, &evidence, lead);
 
     let mut right = vec![triage::actions(api, &case, &related)];
     right.extend(parties::render(&case));
@@ -261,6 +245,42 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         left,
         right,
     }
+}
+
+/// Returns the panels that describe the attack. `lead` is that of its most severe evidence.
+fn main_column(
+    case: &Case<'_>,
+    steps: &Loaded<AttackSteps>,
+    history: &Loaded<Vec<HistoryItem>>,
+    evidence: &[Evidence<'_>],
+    lead: Markup,
+) -> Vec<Markup> {
+    let pins = annotations::pins(case, history);
+    let history = triage::history(case, history);
+    // An incident that an analyst opened has no detections to show.
+    if case.findings.iter().all(|finding| finding.verdicts() == 0) {
+        return vec![pins, history];
+    }
+
+    let mut panels = match story::intrusion(case, steps) {
+        Some(intrusion) => {
+            let mut panels = vec![intrusion, pins, lead, history];
+            // A finding's page lists every rule, whereas the story has one for each step.
+            panels.extend(case.opened.map(|_| story::rules(case, evidence)));
+            panels
+        }
+        None => vec![
+            picture::render(case, steps),
+            pins,
+            lead,
+            story::summary(case, evidence),
+            history,
+            story::rules(case, evidence),
+            story::timeline(case, evidence),
+        ],
+    };
+    panels.extend([story::raw(case, evidence), context::findings(case)]);
+    panels
 }
 
 /// Renders the playbooks that apply to the incident's parties. A standalone run has none.

@@ -225,17 +225,20 @@ fn card(
                 (badge(incident.severity))
                 h3 { (visible(&incident.title)) }
             }
-            // A static report has no pages for hosts and accounts, so the lanes get no links.
-            (attack_picture(
-                outlines.flat_map(|outline| &outline.steps),
-                &incident.parties,
-                &|_| None,
-            ))
+            @let story = Story::new(&evidence.steps, MAX_PAGE_LINES);
+            // A static report has no pages for hosts and accounts, so nothing gets a link.
+            @if story.is_none() {
+                (attack_picture(
+                    outlines.flat_map(|outline| &outline.steps),
+                    &incident.parties,
+                    &|_| None,
+                ))
+            }
             @for (role, parties) in domain::party::by_role(&incident.parties) {
                 p { b { (role.heading()) ": " } (formatting::party_names(parties)) }
             }
-            @match Story::new(&evidence.steps, MAX_PAGE_LINES) {
-                Some(story) => (story_html(&story, &|_| None)),
+            @match &story {
+                Some(story) => (story_html(story, &|_| None)),
                 None => (steps(&timeline::steps(examples.iter()))),
             }
             @for reason in &incident.escalations { p { (visible(reason)) } }

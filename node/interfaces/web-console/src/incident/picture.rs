@@ -51,9 +51,7 @@ pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Markup {
         Ok(AttackSteps { steps, missing }) => html! {
             div.body {
                 (attack_picture(steps, &case.incident.summary.parties, &link))
-                @if !missing.is_empty() {
-                    p.note.warn { "Steps may be missing. No response from " (list(missing)) "." }
-                }
+                (missing_nodes(missing))
             }
             @if case.can_search { (searches(case, steps)) }
         },
@@ -61,8 +59,16 @@ pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Markup {
     panel("picture", "The attack", "Select a step for its event", &body)
 }
 
+pub(super) fn missing_nodes(names: &[String]) -> Markup {
+    html! {
+        @if !names.is_empty() {
+            p.note.warn { "Steps may be missing. No response from " (list(names)) "." }
+        }
+    }
+}
+
 /// Links to all events of the attacked hosts and accounts, including those that matched no rule.
-fn searches(case: &Case<'_>, steps: &[Step]) -> Markup {
+pub(super) fn searches(case: &Case<'_>, steps: &[Step]) -> Markup {
     let mut subjects = BTreeSet::new();
     for Step { parties, .. } in steps {
         if subjects.len() == MAX_SEARCHED {

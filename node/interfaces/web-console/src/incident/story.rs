@@ -5,6 +5,7 @@
 //! `case.opened` is the finding that the URL names, if any.
 
 use super::loading::Loaded;
+use super::picture::{missing_nodes, searches};
 use super::{Case, Evidence, finding_url, panel};
 use crate::evidence::{self, rule_link};
 use crate::widgets::events;
@@ -150,13 +151,15 @@ fn decision_summary(example: &Example) -> String {
     }
 }
 
-/// Renders the story of a confirmed intrusion, which takes the place of the stages, the rules and
-/// the timeline.
+/// Renders the story of a confirmed intrusion, which takes the place of the picture, the stages,
+/// the rules and the timeline.
 pub(super) fn intrusion(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Option<Markup> {
-    let story = Story::new(&loaded.as_ref().ok()?.steps, MAX_PAGE_LINES)?;
+    let AttackSteps { steps, missing } = loaded.as_deref().ok()?;
+    let story = Story::new(steps, MAX_PAGE_LINES)?;
     let link = |value: &str| case.can_search.then(|| events::search_url(&search::quote(value)));
     let body = html! {
-        div.body { (story_html(&story, &link)) }
+        div.body { (story_html(&story, &link)) (missing_nodes(missing)) }
+        @if case.can_search { (searches(case, steps)) }
         (export_links(case))
     };
     Some(panel("story", "What happened", "", &body))
