@@ -478,6 +478,7 @@ impl Actor for FindingsActor {
         // Batches are numbered from 0.
         let mut processor =
             VerdictProcessor::new(&self.rules.current(), self.budget, 0, self.sources.clone());
+        processor.limit_memory(self.windows.memory);
         processor.restore(self.resumed.clone());
         processor.selects_training_rows = self.learner.is_some();
         processor.wanted_matches.observed = self.observer.wanted_matches();

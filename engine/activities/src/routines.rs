@@ -9,7 +9,7 @@ use crate::key::hash_folded;
 use domain::entity::Entity;
 use domain::entropy::mix64;
 use domain::event::file_name;
-use domain::{Event, SiteId, codec};
+use domain::{Event, MemoryBudget, SiteId, codec};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -76,6 +76,7 @@ impl History {
 /// The histories of the patterns at all sites that a node analyzes.
 #[derive(Default)]
 pub struct Routines {
+    memory: MemoryBudget,
     histories: BTreeMap<(SiteId, u64), History>,
     /// The histories that have changed or gone since the last checkpoint, with their owners. It is
     /// `None` until there has been a checkpoint.
@@ -101,6 +102,10 @@ const fn day(event: &Event) -> i64 {
 }
 
 impl Routines {
+    pub fn within(memory: MemoryBudget) -> Self {
+        Self { memory, ..Self::default() }
+    }
+
     /// Returns whether it is usual that the rule with this ID matches such an event.
     pub fn is_usual(&self, site: SiteId, event: &Event, rule: &str) -> bool {
         histories(event, rule).into_iter().any(|(key, member, needed)| {
@@ -131,7 +136,8 @@ impl Routines {
 
     /// Forgets the quarter of a full table that has the least and the oldest sightings.
     fn make_room(&mut self) {
-        if self.histories.len() < MAX_HISTORIES {
+        let limit = self.memory.scale(MAX_HISTORIES);
+        if self.histories.len() < limit {
             return;
         }
 
@@ -140,7 +146,7 @@ impl Routines {
         };
         let mut ranked: Vec<_> = self.histories.iter().map(rank).collect();
         ranked.sort_unstable();
-        for (.., key) in &ranked[..MAX_HISTORIES / 4] {
+        for (.., key) in &ranked[..limit / 4] {
             if let Some(history) = self.histories.remove(key)
                 && let Some(changed) = &mut self.changed
             {

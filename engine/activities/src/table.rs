@@ -8,12 +8,12 @@ use crate::news::News;
 use crate::record::SessionKind;
 use domain::activity::{ActivityId, CONFIRMATION_SECS, Link};
 use domain::timeline::Match;
-use domain::{SiteId, Timestamp};
+use domain::{MemoryBudget, SiteId, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The memory for activities and their nodes: about 60,000 small trees.
+/// The memory for activities and their nodes, without a budget: about 60,000 small trees.
 const MAX_TABLE_BYTES: usize = 48 << 20;
 
 /// The memory for their remembered steps: about 20,000 records of Sysmon.
@@ -63,6 +63,7 @@ pub(crate) struct Node {
 /// The activities of all sites that a node analyzes.
 #[derive(Default)]
 pub struct Activities {
+    memory: MemoryBudget,
     pub(crate) activities: BTreeMap<(SiteId, ActivityId), Activity>,
     pub(crate) nodes: BTreeMap<(SiteId, Key), Node>,
     /// An upper bound of the memory of the remembered steps.
@@ -75,6 +76,10 @@ pub struct Activities {
 }
 
 impl Activities {
+    pub fn within(memory: MemoryBudget) -> Self {
+        Self { memory, ..Self::default() }
+    }
+
     /// Returns the number of activities with a match, and of steps of confirmed ones, for which
     /// there was no room.
     pub const fn losses(&self) -> u64 {
@@ -170,17 +175,19 @@ impl Activities {
 
     /// Shrinks the table and the steps to three quarters of their limits, once one is reached.
     pub(crate) fn make_room(&mut self) {
-        if self.table_bytes() <= MAX_TABLE_BYTES && self.step_bytes <= MAX_STEP_BYTES {
+        let max_table_bytes = self.memory.scale(MAX_TABLE_BYTES);
+        let max_step_bytes = self.memory.scale(MAX_STEP_BYTES);
+        if self.table_bytes() <= max_table_bytes && self.step_bytes <= max_step_bytes {
             return;
         }
 
         self.step_bytes = self.activities.values().map(Activity::step_bytes).sum();
         for (site, id) in self.eviction_order() {
-            if self.table_bytes() > MAX_TABLE_BYTES / 4 * 3 {
+            if self.table_bytes() > max_table_bytes / 4 * 3 {
                 let Some(evicted) = self.remove(site, id) else { continue };
                 self.step_bytes -= evicted.step_bytes();
                 self.losses += u64::from(!evicted.evidence.is_empty());
-            } else if self.step_bytes > MAX_STEP_BYTES / 4 * 3 {
+            } else if self.step_bytes > max_step_bytes / 4 * 3 {
                 let Some(activity) = self.activities.get_mut(&(site, id)) else { continue };
                 self.step_bytes -= activity.step_bytes();
                 activity.recent = Default::default();

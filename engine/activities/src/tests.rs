@@ -3,7 +3,9 @@ use domain::activity::{Action, ActivityId, Link, Reach, Trace, Weight};
 use domain::event::{Origin, Value};
 use domain::terms::TermKind;
 use domain::timeline::Match;
-use domain::{Body, Event, FindingClass, FindingId, RuleHit, Severity, SiteId, Timestamp};
+use domain::{
+    Body, Event, FindingClass, FindingId, MemoryBudget, RuleHit, Severity, SiteId, Timestamp,
+};
 
 const EXPLORER: &str = r"C:\Windows\explorer.exe";
 const SERVICES: &str = r"C:\Windows\System32\services.exe";
@@ -294,16 +296,17 @@ fn another_node_continues_a_confirmed_tree_from_the_checkpoint() {
 fn busy_hosts_displace_no_intrusion_and_the_table_stays_bounded() {
     let hosts: Vec<&'static str> =
         (0..5_000).map(|number| &*format!("pc{number}").leak()).collect();
-    let mut site = Site::new();
+    let table = Activities::within(MemoryBudget::from_mib(512).unwrap());
+    let mut site = Site { table, ..Site::new() };
     let attack = site.run_hostile("cmd.exe", "m.exe sekurlsa");
 
-    for (number, host) in hosts.iter().cycle().take(120_000).enumerate() {
+    for (number, host) in hosts.iter().cycle().take(40_000).enumerate() {
         site.host = host;
         site.secs -= 10;
         site.run(EXPLORER, &format!("job.exe {number}"));
     }
 
-    assert!(site.table.activities.len() < 100_000, "{}", site.table.activities.len());
+    assert!(site.table.activities.len() < 15_000, "{}", site.table.activities.len());
     site.host = "ws1";
     assert_eq!(site.run("cmd.exe", "net.exe view").activity, attack.activity);
     assert_eq!(site.table.losses(), 0);

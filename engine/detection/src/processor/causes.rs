@@ -6,11 +6,13 @@
 use super::timeline::describe;
 use super::{FinalizedBatch, ShardVerdict, VerdictProcessor};
 use crate::ensemble::{finalize_verdict, min_rule_severity};
-use activities::{Evidence, FiledTerm, Placement, SavedEntry};
+use activities::{Activities, Evidence, FiledTerm, Placement, Routines, SavedEntry};
 use domain::activity::{Observation, Trace, Weight};
 use domain::event::AuthOutcome;
 use domain::terms::{TermKind, TermRank};
-use domain::{Body, Event, EventBatch, FindingId, RuleHit, Severity, SiteId, Verdict, codec};
+use domain::{
+    Body, Event, EventBatch, FindingId, MemoryBudget, RuleHit, Severity, SiteId, Verdict, codec,
+};
 use features::state::{StateEntry, StateKind};
 use rules::Intent;
 
@@ -32,6 +34,12 @@ pub(super) struct WeighedVerdict {
 }
 
 impl VerdictProcessor {
+    /// Sizes the tables of activities and routines, which must still be empty.
+    pub fn limit_memory(&mut self, memory: MemoryBudget) {
+        self.activities = Activities::within(memory);
+        self.routines = Routines::within(memory);
+    }
+
     /// Finds the activity of a row. If the log lacks the start of its parent, the hostile rules
     /// that match the parent are added to the row's verdict.
     #[inline]
