@@ -209,6 +209,12 @@ fn by_heading(activities: Vec<Vec<&Step>>) -> Vec<(String, Vec<&Step>)> {
     places
 }
 
+/// Returns a step's account, unless it is the machine's, which the Security log names in place of
+/// `SYSTEM`.
+fn acting_person(step: &Step) -> &str {
+    if step.parties.account.ends_with('$') { "" } else { &step.parties.account }
+}
+
 /// Logs differ in whether they name an account's domain.
 fn without_domain(account: &str) -> &str {
     account.rsplit_once('\\').map_or(account, |(_, name)| name)
@@ -218,7 +224,7 @@ fn without_domain(account: &str) -> &str {
 fn heading(steps: &[&Step]) -> String {
     let first =
         |name: fn(&Step) -> &str| steps.iter().map(|step| name(step)).find(|own| !own.is_empty());
-    let account = first(|step| &step.parties.account);
+    let account = first(acting_person);
 
     match (first(|step| &step.parties.host), account, first(|step| &step.parties.source)) {
         (Some(host), Some(account), _) => format!("{host}, as {}", without_domain(account)),

@@ -1,6 +1,6 @@
 //! Arranges the steps of a thread as trees of processes.
 
-use super::Line;
+use super::{Line, acting_person};
 use domain::activity::{Action, Trace};
 use domain::event::file_name;
 use domain::timeline::{Cause, Step};
@@ -74,7 +74,7 @@ impl<'a> Tree<'a> {
         let first = |name: fn(&'a Step) -> &'a str| {
             steps.iter().map(|step| name(step)).find(|own| !own.is_empty()).unwrap_or("")
         };
-        let account = first(|step| &step.parties.account);
+        let account = first(acting_person);
         let source = first(|step| &step.parties.source);
         let mut tree = Self { account, source, ..Self::default() };
 
@@ -204,11 +204,11 @@ impl<'a> Tree<'a> {
             line.text = line.text.replacen(&format!(" from {} ", self.source), " ", 1).into();
         }
 
-        let account = &step.parties.account;
-        let above = parent.map_or(self.account, |index| &self.nodes[index].step.parties.account);
-        // The Security log names the machine's account in place of `SYSTEM`.
-        let is_person = !account.is_empty() && !account.ends_with('$');
-        if (is_start || is_call) && is_person && local_name(above) != local_name(account) {
+        let account = acting_person(step);
+        let above = parent.map(|index| acting_person(self.nodes[index].step));
+        let above = above.filter(|name| !name.is_empty()).unwrap_or(self.account);
+        if (is_start || is_call) && !account.is_empty() && local_name(above) != local_name(account)
+        {
             line.notes.push(format!("as {account}"));
         }
 
