@@ -170,7 +170,13 @@ impl FindingSource {
             examples.extend(response?.found);
         }
         add_techniques(&mut incident, examples.iter());
-        Ok(IncidentEvidence { incident, examples, steps: attack?.steps })
+        let attack = attack?;
+        Ok(IncidentEvidence {
+            incident,
+            examples,
+            steps: attack.steps,
+            missing_nodes: attack.missing,
+        })
     }
 
     /// Returns a finding's stored examples, and the names of the nodes that did not respond.

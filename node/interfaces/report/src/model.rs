@@ -351,6 +351,8 @@ pub struct IncidentEvidence {
     pub incident: Incident,
     pub examples: Vec<Example>,
     pub steps: Vec<Step>,
+    /// The nodes that did not respond, whose events are missing.
+    pub missing_nodes: Vec<String>,
 }
 
 impl RunReport {
@@ -369,7 +371,7 @@ impl RunReport {
         }
         others.steps.retain(|other| steps.iter().all(|step| step.cause.title != other.cause.title));
         steps.extend(others.steps);
-        IncidentEvidence { incident: incident.clone(), examples, steps }
+        IncidentEvidence { incident: incident.clone(), examples, steps, missing_nodes: Vec::new() }
     }
 
     /// Returns the record counts summed over all sources.

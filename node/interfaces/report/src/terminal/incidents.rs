@@ -75,7 +75,7 @@ pub fn incidents(all: &[Incident], style: &TerminalStyle) -> String {
 
 /// Shows the story of a confirmed intrusion, and otherwise the incident's timeline.
 fn show_with_evidence(page: &mut TextPage, evidence: &IncidentEvidence) {
-    let IncidentEvidence { incident, examples, steps } = evidence;
+    let IncidentEvidence { incident, examples, steps, .. } = evidence;
     let Some(story) = Story::new(steps, MAX_LINES) else {
         show_incident(page, incident);
         show_timeline(page, examples);
@@ -198,6 +198,10 @@ fn show_timeline(page: &mut TextPage, examples: &[Example]) {
 pub fn with_timeline(evidence: &IncidentEvidence, style: &TerminalStyle) -> String {
     let mut page = TextPage::new(style);
     show_with_evidence(&mut page, evidence);
+    if !evidence.missing_nodes.is_empty() {
+        let nodes = visible(&formatting::list(&evidence.missing_nodes));
+        page.field("warning", &format!("Steps may be missing. No response from {nodes}."));
+    }
     page.finish()
 }
 
