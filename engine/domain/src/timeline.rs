@@ -183,7 +183,7 @@ impl Match {
     pub const MAX_STORED_BYTES: usize = 8 << 10;
 
     /// Converts an example: a flagged event that is stored with its finding. It has no endpoints,
-    /// so the finding's entity is the only party.
+    /// so the finding's entity is the only party. If no rule matched, the models must have alerted.
     pub fn from_example(finding: &Finding, example: Example) -> Self {
         let name = finding.entity.with_text(shorten);
         let parties = match finding.entity {
@@ -191,7 +191,18 @@ impl Match {
             Entity::Host(_) | Entity::Source(_) => Parties { host: name, ..Parties::default() },
         };
 
-        Self { finding: Some(finding.id), parties, ..example.into() }
+        Self {
+            time: example.time,
+            finding: Some(finding.id),
+            parties,
+            causes: Cause::all_of(&example.verdict, example.verdict.rules.is_empty()),
+            is_window: example.class == EventClass::Window,
+            summary: example.summary,
+            log: example.source,
+            position: example.position,
+            record: example.raw,
+            trace: None,
+        }
     }
 
     pub fn is_related(&self) -> bool {
@@ -233,23 +244,6 @@ impl Match {
         let texts: usize = self.texts().map(str::len).sum();
         let causes = self.causes.iter().map(|cause| size_of::<Cause>() + cause.title.len());
         size_of::<Self>() + self.log.len() + texts + causes.sum::<usize>()
-    }
-}
-
-impl From<Example> for Match {
-    fn from(example: Example) -> Self {
-        // If no rule matched, the models must have alerted.
-        let is_model_alert = example.verdict.rules.is_empty();
-        Self {
-            time: example.time,
-            causes: Cause::all_of(&example.verdict, is_model_alert),
-            is_window: example.class == EventClass::Window,
-            summary: example.summary,
-            log: example.source,
-            position: example.position,
-            record: example.raw,
-            ..Self::default()
-        }
     }
 }
 

@@ -12,7 +12,7 @@ pub use indicators::Indicators;
 
 use domain::activity::ActivityId;
 use domain::timeline::{Cause, Step};
-use domain::{Severity, Timestamp};
+use domain::{Host, Severity, Timestamp};
 use identity::short_name;
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -111,7 +111,8 @@ impl<'a> Story<'a> {
             return None;
         }
 
-        let places = by_heading(activities);
+        let mut places = by_heading(activities);
+        let unconnected = join_by_attacker(&mut places, unconnected);
         let mut trees: Vec<Tree<'a>> = places.iter().map(|(_, steps)| Tree::new(steps)).collect();
         let mut omitted = selection::select(&mut trees, limit);
         let mut threads: Vec<Thread<'a>> = (places.iter().zip(trees))
@@ -193,7 +194,7 @@ fn split_by_activity<'a>(steps: &[&'a Step]) -> (Vec<Vec<&'a Step>>, Vec<&'a Ste
     (connected, unconnected)
 }
 
-/// Joins the activities that have the same heading, and keeps their steps in order of time.
+/// Joins the activities that have the same heading.
 fn by_heading(activities: Vec<Vec<&Step>>) -> Vec<(String, Vec<&Step>)> {
     let mut places: Vec<(String, Vec<&Step>)> = Vec::new();
     for steps in activities {
@@ -203,10 +204,27 @@ fn by_heading(activities: Vec<Vec<&Step>>) -> Vec<(String, Vec<&Step>)> {
             None => places.push((heading, steps)),
         }
     }
-    for (_, steps) in &mut places {
+    places
+}
+
+/// Returns whether `name` is an address outside the organization.
+pub fn is_outside_address(name: &str) -> bool {
+    name.parse().is_ok_and(|address| !Host::Ip(address).is_internal())
+}
+
+/// Adds each step from an outside address, such as a failed guess, to the first thread that this
+/// address drives. Puts the threads' steps in order of time, and returns the remaining ones.
+fn join_by_attacker<'a>(
+    places: &mut [(String, Vec<&'a Step>)],
+    mut unconnected: Vec<&'a Step>,
+) -> Vec<&'a Step> {
+    for (_, steps) in places {
+        let sources = steps.iter().map(|&step| step.parties.source.as_str());
+        let attackers: BTreeSet<&str> = sources.filter(|name| is_outside_address(name)).collect();
+        steps.extend(unconnected.extract_if(.., |step| attackers.contains(&*step.parties.source)));
         steps.sort_by_key(|step| step.time);
     }
-    places
+    unconnected
 }
 
 /// Returns a step's account, unless it is the machine's, which the Security log names in place of

@@ -105,6 +105,25 @@ fn unconnected_match_stands_apart_and_is_no_story_by_itself() {
 }
 
 #[test]
+fn guesses_of_the_attacker_who_logged_on_begin_the_story() {
+    let from = |source: &str, mut step: Step| {
+        step.parties.source = source.into();
+        step
+    };
+    let guess =
+        |title, source| from(source, Step { trace: None, ..matching(title, command(0, 0, title)) });
+    let steps = [
+        guess("Own guess", "45.0.0.9"),
+        guess("Other guess", "45.0.0.7"),
+        from("45.0.0.9", command(1, 0, "bash")),
+    ];
+
+    let story = Story::new(&steps, 10).unwrap();
+    assert_eq!(outline(&story.threads[0].lines), [(0, "Own guess"), (0, "bash")]);
+    assert_eq!(outline(&story.apart), [(0, "Other guess")]);
+}
+
+#[test]
 fn indicators_leave_out_system_programs_and_ordinary_servers() {
     let connection = |endpoint: &str| {
         with_trace(command(2, 1, ""), |trace| trace.action = Action::Connection(endpoint.into()))

@@ -7,6 +7,7 @@ use domain::timeline::{Cause, Step};
 use identity::local_name;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
 
 /// The most connections, lookups and files that are noted beside a process.
 const MAX_NOTES: usize = 3;
@@ -67,12 +68,14 @@ fn repeats_parent(child: &Action, parent: &Action) -> bool {
 impl<'a> Tree<'a> {
     /// Builds the tree of `steps`, which are in order of time.
     pub(super) fn new(steps: &[&'a Step]) -> Self {
-        let traced = steps.iter().filter_map(|&step| Some((step, step.trace.as_deref()?)));
+        static NO_TRACE: LazyLock<Trace> = LazyLock::new(Trace::default);
+        let traced = steps.iter().map(|&step| (step, step.trace.as_deref().unwrap_or(&NO_TRACE)));
         let (mut starts, others): (Vec<_>, Vec<_>) =
             traced.partition(|(step, _)| step.command().is_some());
 
         let first = |name: fn(&'a Step) -> &'a str| {
-            steps.iter().map(|step| name(step)).find(|own| !own.is_empty()).unwrap_or("")
+            let traced = steps.iter().filter(|step| step.trace.is_some());
+            traced.map(|step| name(step)).find(|own| !own.is_empty()).unwrap_or("")
         };
         let account = first(acting_person);
         let source = first(|step| &step.parties.source);
@@ -197,7 +200,7 @@ impl<'a> Tree<'a> {
     fn push(&mut self, step: &'a Step, trace: &Trace, parent: Option<usize>) -> usize {
         let mut line = Line::new(step);
         let is_start = step.command().is_some();
-        let is_call = step.parties.host.is_empty();
+        let is_call = step.parties.host.is_empty() && step.trace.is_some();
         if is_start {
             line.notes.extend(trace.link.map(|link| link.reason().to_owned()));
         } else if is_call && !self.source.is_empty() {

@@ -4,7 +4,7 @@ pub use actors::detection::findings::Latency;
 use actors::losses::Loss;
 use data_quality::QualityIssue;
 use detection::tally::{AccountRisk, NewDevice};
-use domain::timeline::{Outline, Step};
+use domain::timeline::{Match, Outline, Step};
 use domain::verdict::Absence;
 use domain::{
     DetectorKind, EventClass, Example, Finding, FindingId, Incident, IntakeCounts, Severity, Text,
@@ -12,11 +12,12 @@ use domain::{
 };
 use forecast::Outlook;
 use host::DatagramStats;
+use incidents::story::is_outside_address;
 use models::drift::DriftStatus;
 use pipeline::adapters::examples::ExampleStore;
 use pipeline::missing_fields::MissingField;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 domain::status_enum! {
@@ -365,13 +366,32 @@ impl RunReport {
             outlines.flat_map(|outline| &outline.steps).filter(|step| step.trace.is_some());
         let mut steps: Vec<Step> = traced.cloned().collect();
 
-        let mut others = Outline::default();
-        if !steps.is_empty() {
-            examples.iter().for_each(|example| others.add(&example.clone().into()));
+        let mut traces = steps.iter().filter_map(|step| step.trace.as_ref());
+        if traces.any(|trace| trace.is_confirmed) {
+            let mut others = self.example_steps(incident);
+            others.retain(|other| steps.iter().all(|step| step.cause.title != other.cause.title));
+            steps.extend(others);
         }
-        others.steps.retain(|other| steps.iter().all(|step| step.cause.title != other.cause.title));
-        steps.extend(others.steps);
         IncidentEvidence { incident: incident.clone(), examples, steps, missing_nodes: Vec::new() }
+    }
+
+    /// Returns the steps in the examples of an incident's findings.
+    fn example_steps(&self, incident: &Incident) -> Vec<Step> {
+        let members: BTreeSet<&FindingId> = incident.findings.iter().collect();
+        let mut steps = Vec::new();
+        for finding in self.findings.iter().filter(|finding| members.contains(&finding.id)) {
+            let mut outline = Outline::default();
+            for example in self.examples.get_all(&[finding.id]) {
+                let mut matched = Match::from_example(finding, example);
+                // An outside address is not the place of its events, but their source.
+                if is_outside_address(&matched.parties.host) {
+                    matched.parties.source = std::mem::take(&mut matched.parties.host);
+                }
+                outline.add(&matched);
+            }
+            steps.extend(outline.steps);
+        }
+        steps
     }
 
     /// Returns the record counts summed over all sources.
