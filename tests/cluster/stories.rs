@@ -177,9 +177,7 @@ fn divided_site_agrees_with_detect_in_the_console_and_in_notices() {
     let ann = cluster.sign_in(2, "ann", "analyst");
     let page = Page::open(&ann, "ws14");
     assert_tells_the_attack(page.panel("story"));
-    for other in ["id=\"picture\"", "id=\"timeline\""] {
-        assert!(!page.html.contains(other), "the page tells the attack twice");
-    }
+    assert!(!page.html.contains("id=\"picture\""), "the page tells the attack twice");
     chat.wait_for("sekurlsa::logonpasswords");
 
     // Related events are in the timeline, but do not count as its matches.

@@ -73,7 +73,8 @@ fn page_leads_with_the_most_severe_evidence_and_links_its_context() {
     let (_server, admin) = serve(temp.path());
     let (page, next) = (Page::open(&admin, "ws014"), Page::open(&admin, "files2"));
     page.assert_shows("why", &["MiniDump", "LSASS memory dump"]);
-    page.assert_shows("attack", &["Credential Access", "Discovery"]);
+    page.assert_shows("picture", &["Domain Admins", "MiniDump", "Export CSV"]);
+    assert!(!page.html.contains("Matched rules"), "the page tells the attack twice");
     page.assert_shows("techniques", &["<dt>Credential Access</dt>", "T1003.001"]);
     page.assert_shows("involved", &["nadia.d", "granitepay49.example", "upd.exe"]);
     page.assert_shows("related", &[&next.id, "nadia.d"]);

@@ -199,9 +199,7 @@ fn report_opens_with_the_lanes_of_a_break_in() {
     for lane in [OUTSIDE, "web1", "kim"] {
         assert!(opening.contains(&format!("data-lane=\"{lane}\"")), "{opening}");
     }
-    assert!(
-        opening.contains("class=\"movement\"") && opening.contains("<details class=\"story\" open")
-    );
+    assert!(opening.contains("class=\"movement\"") && opening.contains("logon success as"));
 }
 
 #[test]

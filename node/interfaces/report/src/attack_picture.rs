@@ -165,11 +165,15 @@ fn legend(layout: &Layout<'_>) -> Markup {
             ol {
                 @for PlacedStep { step, .. } in &layout.steps {
                     @let (_, clock) = date_and_clock(step);
-                    li { details {
-                        summary { span.soft.num { (clock) } " " (visible(&step.cause.title)) }
-                        b { (step.cause.severity.name()) } " "
-                        code { (visible(&step.summary)) }
-                    } }
+                    li {
+                        span.soft.num { (clock) } " "
+                        b class=(severity_key(step.cause.severity))
+                            title=(step.cause.severity.name())
+                        {
+                            (visible(&step.cause.title))
+                        }
+                        " " code { (visible(&step.summary)) }
+                    }
                 }
             }
             @if layout.has_omissions {

@@ -262,23 +262,10 @@ fn main_column(
         return vec![pins, history];
     }
 
-    let mut panels = match story::intrusion(case, steps) {
-        Some(intrusion) => {
-            let mut panels = vec![intrusion, pins, lead, history];
-            // A finding's page lists every rule, whereas the story has one for each step.
-            panels.extend(case.opened.map(|_| story::rules(case, evidence)));
-            panels
-        }
-        None => vec![
-            picture::render(case, steps),
-            pins,
-            lead,
-            story::summary(case, evidence),
-            history,
-            story::rules(case, evidence),
-            story::timeline(case, evidence),
-        ],
-    };
+    let attack = story::intrusion(case, steps).unwrap_or_else(|| picture::render(case, steps));
+    let mut panels = vec![attack, pins, lead, history];
+    // A finding's page lists every rule, whereas each step of the attack shows only one.
+    panels.extend(case.opened.map(|_| story::rules(case, evidence)));
     panels.extend([story::raw(case, evidence), context::findings(case)]);
     panels
 }

@@ -8,7 +8,6 @@ use crate::attack_picture::attack_picture;
 use crate::graphics::badge;
 use crate::model::{RunReport, RunState, rank};
 use crate::story::{MAX_PAGE_LINES, story_html};
-use crate::timeline::{self, TimelineStep};
 use domain::targets::target_call;
 use domain::{Finding, FindingId, Incident, Text};
 use features::first_seen::facts::FirstSeen;
@@ -137,26 +136,6 @@ fn name_list(items: &[(Text, u64)], total: u64) -> Markup {
     }
 }
 
-/// Renders the incident's steps in chronological order.
-fn steps(timeline: &[TimelineStep<'_>]) -> Markup {
-    html! {
-        @if !timeline.is_empty() {
-            details.story open {
-                summary { "Timeline: " (plural(timeline.len() as u64, "step", "steps")) }
-                ol {
-                    @for step in timeline {
-                        li {
-                            span.n { (time(step.time)) } " "
-                            @if let Some(rule) = step.rule { strong { (visible(rule)) } " " }
-                            code { (visible(step.summary)) }
-                        }
-                    }
-                }
-            }
-        }
-    }
-}
-
 /// Renders the columns of a card: who attacked what, when and how often.
 fn fact_columns(incident: &Incident, findings: &BTreeMap<FindingId, &Finding>) -> Markup {
     let (targets, omitted) = targets(incident, findings);
@@ -225,21 +204,17 @@ fn card(
                 (badge(incident.severity))
                 h3 { (visible(&incident.title)) }
             }
-            @let story = Story::new(&evidence.steps, MAX_PAGE_LINES);
-            // A static report has no pages for hosts and accounts, so nothing gets a link.
-            @if story.is_none() {
-                (attack_picture(
-                    outlines.flat_map(|outline| &outline.steps),
-                    &incident.parties,
-                    &|_| None,
-                ))
-            }
             @for (role, parties) in domain::party::by_role(&incident.parties) {
                 p { b { (role.heading()) ": " } (formatting::party_names(parties)) }
             }
-            @match &story {
-                Some(story) => (story_html(story, &|_| None)),
-                None => (steps(&timeline::steps(examples.iter()))),
+            // A static report has no pages for hosts and accounts, so nothing gets a link.
+            @match Story::new(&evidence.steps, MAX_PAGE_LINES) {
+                Some(story) => (story_html(&story, &|_| None)),
+                None => (attack_picture(
+                    outlines.flat_map(|outline| &outline.steps),
+                    &incident.parties,
+                    &|_| None,
+                )),
             }
             @for reason in &incident.escalations { p { (visible(reason)) } }
             @for phrase in FirstSeen::of(examples.iter()).phrases(MAX_FACTS) {

@@ -4,6 +4,7 @@ use super::loading::Loaded;
 use super::{Case, panel};
 use crate::widgets::{error_state, events};
 use admin::incident_timeline::AttackSteps;
+use coordination::roles::Permission;
 use domain::entity::Entity;
 use domain::timeline::Step;
 use formatting::list;
@@ -54,15 +55,31 @@ pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Markup {
                 (missing_nodes(missing))
             }
             @if case.can_search { (searches(case, steps)) }
+            (export_links(case))
         },
     };
-    panel("picture", "The attack", "Select a step for its event", &body)
+    panel("picture", "The attack", "", &body)
 }
 
 pub(super) fn missing_nodes(names: &[String]) -> Markup {
     html! {
         @if !names.is_empty() {
             p.note.warn { "Steps may be missing. No response from " (list(names)) "." }
+        }
+    }
+}
+
+pub(super) fn export_links(case: &Case<'_>) -> Markup {
+    let url = format!("/api/v1/incidents/{}/timeline", case.incident.id);
+    html! {
+        @if case.request.role.allows(Permission::Search) {
+            footer.foot {
+                span { "Every match, for Timesketch or Timeline Explorer" }
+                span.acts {
+                    a #timeline-csv href=(url) download { "Export CSV" }
+                    a href={ (url) "?format=jsonl" } download { "Export JSON lines" }
+                }
+            }
         }
     }
 }

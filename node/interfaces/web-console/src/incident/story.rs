@@ -1,25 +1,22 @@
-//! The attack and its evidence: the most severe event, the stages, the rules and the raw records.
+//! The attack and its evidence: the story, the most severe event, the rules and the raw records.
 //!
-//! The evidence consists of *examples*: the few events that are stored with each finding. A *stage*
-//! is all findings of one class, and a *signature* the rule of another product's IDS alert.
-//! `case.opened` is the finding that the URL names, if any.
+//! The evidence consists of *examples*: the few events that are stored with each finding. A
+//! *signature* is the rule of another product's IDS alert. `case.opened` is the finding that the
+//! URL names, if any.
 
 use super::loading::Loaded;
-use super::picture::{missing_nodes, searches};
+use super::picture::{export_links, missing_nodes, searches};
 use super::{Case, Evidence, finding_url, panel};
 use crate::evidence::{self, rule_link};
 use crate::widgets::events;
-use crate::widgets::{error_state, severity_tag, time_tag};
+use crate::widgets::{error_state, severity_tag};
 use admin::incident_timeline::AttackSteps;
 use admin::{record_fields, record_signature};
 use cluster::replication::ReplicatedFinding;
-use coordination::roles::{Permission, Resource};
+use coordination::roles::Resource;
 use domain::evidence::matched_rules;
-use domain::terms::TermKind;
-use domain::{Example, FindingClass, Severity, Timestamp, technique};
-use formatting::{
-    duration, list, number, plural, severity_key, time, truncate, visible, visible_record,
-};
+use domain::{Example, FindingClass, Severity, technique};
+use formatting::{duration, number, plural, time, truncate, visible, visible_record};
 use incidents::story::Story;
 use maud::{Markup, html};
 use pipeline::explanation::ExplainedVerdict;
@@ -27,11 +24,7 @@ use report::story::{MAX_PAGE_LINES, story_html};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-const MAX_TIMELINE_STEPS: usize = 24;
 const MAX_RAW_RECORDS: usize = 6;
-
-/// The rules, signatures or entities that a stage of the attack names.
-const MAX_NAMES: usize = 3;
 
 /// The number of characters shown of an event's summary.
 const MAX_SUMMARY_CHARS: usize = 240;
@@ -151,8 +144,7 @@ fn decision_summary(example: &Example) -> String {
     }
 }
 
-/// Renders the story of a confirmed intrusion, which takes the place of the picture, the stages,
-/// the rules and the timeline.
+/// Renders the story of a confirmed intrusion, which takes the place of the picture.
 pub(super) fn intrusion(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Option<Markup> {
     let AttackSteps { steps, missing } = loaded.as_deref().ok()?;
     let story = Story::new(steps, MAX_PAGE_LINES)?;
@@ -163,81 +155,6 @@ pub(super) fn intrusion(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Option
         (export_links(case))
     };
     Some(panel("story", "What happened", "", &body))
-}
-
-/// Lists the first few distinct names, and counts the others.
-fn short_list(names: impl Iterator<Item = String>) -> String {
-    let mut seen = HashSet::new();
-    let distinct = names.filter(|name| seen.insert(name.clone()));
-    let mut names: Vec<String> = distinct.collect();
-
-    let more = names.len().saturating_sub(MAX_NAMES);
-    names.truncate(MAX_NAMES);
-    if more > 0 {
-        names.push(format!("{} more", number(more as u64)));
-    }
-    visible(&list(&names))
-}
-
-/// Names the signatures and rules behind the findings of one class.
-fn stage_causes(
-    case: &Case<'_>,
-    evidence: &[Evidence<'_>],
-    class: FindingClass,
-    findings: &[&ReplicatedFinding],
-) -> String {
-    let filings = findings.iter().filter_map(|finding| case.snapshot.filings.get(&finding.id));
-    let signatures = filings.flat_map(|filing| filing.terms.of(TermKind::Signature));
-
-    let own = evidence.iter().filter(|event| event.finding.class == class);
-    let matched = matched_rules(own.map(|event| event.example));
-    let titles = matched.iter().map(|rule| &rule.hit.title);
-    let titles = titles.chain(findings.iter().flat_map(|finding| finding.rules.iter()));
-
-    short_list(signatures.chain(titles.map(|title| title.as_str())).map(str::to_owned))
-}
-
-/// Renders the stages of the attack in the order in which they began.
-pub(super) fn summary(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
-    let mut by_class = BTreeMap::<FindingClass, Vec<&ReplicatedFinding>>::new();
-    for finding in &case.findings {
-        by_class.entry(finding.class).or_default().push(finding);
-    }
-    let start =
-        |findings: &[&ReplicatedFinding]| findings.iter().map(|finding| finding.first_seen).min();
-    let mut stages: Vec<_> = by_class.into_iter().collect();
-    stages.sort_by_cached_key(|(_, findings)| start(findings));
-
-    let body = html! {
-        ol.stages {
-            @for (class, findings) in &stages {
-                @let severity = findings
-                    .iter()
-                    .map(|finding| finding.effective_severity())
-                    .max()
-                    .unwrap_or_default();
-                @let causes = stage_causes(case, evidence, *class, findings);
-                li {
-                    (time_tag(start(findings).unwrap_or_default(), case.now))
-                    (severity_tag(severity))
-                    p {
-                        b { (class.display_title()) } " "
-                        span.soft {
-                            (short_list(findings.iter().map(|finding| finding.entity.to_string())))
-                            ": " (volume(findings))
-                        }
-                        br;
-                        @if causes.is_empty() {
-                            "Anomaly detected by the models"
-                        } @else {
-                            (causes)
-                        }
-                    }
-                }
-            }
-        }
-    };
-    panel("attack", "Attack summary", &plural(stages.len() as u64, "stage", "stages"), &body)
 }
 
 /// Lists every rule that matched in the incident, with its most severe example where one is loaded.
@@ -278,85 +195,6 @@ pub(super) fn rules(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
 
 fn main_rule(example: &Example) -> Option<&str> {
     example.verdict.rules.iter().max_by_key(|rule| rule.severity).map(|rule| rule.title.as_str())
-}
-
-/// Renders the most severe steps in order of time. If all are on one day, only the heading has the
-/// date.
-pub(super) fn timeline(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
-    let mut examples: Vec<&Example> = evidence.iter().map(|event| event.example).collect();
-    examples.sort_by_key(|&example| (example.time, &example.summary));
-
-    // A step is a run of events that matched the same rule.
-    let mut steps: Vec<&[&Example]> =
-        examples.chunk_by(|a, b| main_rule(a).is_some() && main_rule(a) == main_rule(b)).collect();
-    let severity = |step: &[&Example]| step.iter().map(|example| example.verdict.severity).max();
-    let omitted = steps.len().saturating_sub(MAX_TIMELINE_STEPS);
-    steps.sort_by_key(|step| Reverse(severity(step)));
-    steps.truncate(MAX_TIMELINE_STEPS);
-    steps.sort_by_key(|step| step[0].time);
-
-    let first = case.findings.iter().map(|finding| finding.first_seen).min().unwrap_or_default();
-    let last = case.findings.iter().map(|finding| finding.last_seen).max().unwrap_or_default();
-    let day = |at: Timestamp| time(at).split_once('T').map(|(day, _)| day.to_owned());
-    let only_day = day(first).filter(|_| day(first) == day(last));
-    let at = |at: Timestamp| match time(at).split_once('T') {
-        Some((day, time)) => html! {
-            time {
-                @if only_day.is_none() { (day) " " } (time.trim_end_matches('Z'))
-            }
-        },
-        None => time_tag(at, case.now),
-    };
-
-    let body = html! {
-        ol.timeline {
-            li { (at(first)) i.mark {} p { "First seen" } }
-
-            @for step in &steps {
-                li class=(severity_key(severity(step).unwrap_or_default())) {
-                    (at(step[0].time)) i {}
-                    p {
-                        @if let Some(rule) = main_rule(step[0]) { b { (visible(rule)) } " " }
-                        span.mono { (visible(&truncate(&step[0].summary, MAX_SUMMARY_CHARS))) }
-                        @if let [_, .., end] = step {
-                            span.soft {
-                                " and " (step.len() - 1) " more like it until " (at(end.time))
-                            }
-                        }
-                    }
-                }
-            }
-
-            li {
-                (at(last)) i.mark {}
-                p {
-                    "Last seen"
-                    @if omitted > 0 {
-                        span.soft { "; " (omitted) " less severe steps are not shown" }
-                    }
-                }
-            }
-        }
-
-        (export_links(case))
-    };
-    let zone = only_day.as_ref().map_or_else(|| "UTC".to_owned(), |day| format!("{day}, UTC"));
-    panel("timeline", "Timeline", &zone, &body)
-}
-
-fn export_links(case: &Case<'_>) -> Markup {
-    let url = format!("/api/v1/incidents/{}/timeline", case.incident.id);
-    html! {
-        @if case.request.role.allows(Permission::Search) {
-            footer.foot {
-                span { "Every match, for Timesketch or Timeline Explorer" }
-                span.acts {
-                    a #timeline-csv href=(url) download { "Export CSV" }
-                    a href={ (url) "?format=jsonl" } download { "Export JSON lines" }
-                }
-            }
-        }
-    }
 }
 
 pub(super) fn raw(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
