@@ -123,7 +123,8 @@ fn takeover_of_a_mailbox_includes_the_new_second_factor() {
         })
     };
     let usual = (0..40).map(|number| sign_in(number * DAY / 4, "46.1.0.5"));
-    let (start, stranger) = (10 * DAY, "45.9.0.7");
+    let start = 10 * DAY;
+    let stranger = "45.9.0.7";
     let takeover = [
         sign_in(start, stranger),
         json!({
