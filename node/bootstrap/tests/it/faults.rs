@@ -185,13 +185,23 @@ impl LiveRun {
         }
     }
 
-    /// Waits until the ensemble asks every detector again.
+    /// Waits until the ensemble asks every detector again, and will keep doing so.
     async fn wait_for_closed_breakers(&self) {
+        let path = "node/detection/shard[0]/ensemble";
+        let read = || self.progress.directory.read::<EnsembleStatus>(path).unwrap().0;
+
+        // Calls that began during the fault can still fail, and the status is published only
+        // periodically. It must be newer than the last of them.
+        self.wait_for_verdicts(2 * MAX_IN_FLIGHT).await;
+        let stale = read().decided;
+
         let start = Instant::now();
         loop {
-            let path = "node/detection/shard[0]/ensemble";
-            let (status, _) = self.progress.directory.read::<EnsembleStatus>(path).unwrap();
-            if status.breakers.values().all(|breaker| breaker.state == BreakerState::Closed) {
+            let status = read();
+            // A closed breaker that remembers failures can open once it has seen enough calls.
+            let are_closed = (status.breakers.values())
+                .all(|own| own.state == BreakerState::Closed && own.failure_rate == 0.0);
+            if status.decided != stale && are_closed {
                 return;
             }
             assert!(start.elapsed() < WAIT_TIMEOUT, "{:?}", status.breakers);
