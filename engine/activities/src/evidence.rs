@@ -47,7 +47,7 @@ impl Activities {
             return;
         }
         if is_confirmed && !has_room(&activity.attached, id) {
-            self.losses += u64::from(id.is_major);
+            self.losses += 1;
             return;
         }
 
