@@ -574,7 +574,7 @@ id: 488ab5e6-397a-4521-825d-c831e47a6339
 status: test
 description: >
   A caller impersonated another account, and the request was denied. Attackers try other identities
-  to learn what each of them may do.
+  to find out their permissions.
 author: Watchfire
 date: 2027-01-04
 tags:
