@@ -4,6 +4,8 @@
 //! This is the only crate that uses linfa, and it is used only in training. The results are plain
 //! numbers, so stored models and their scores do not depend on linfa's version.
 
+pub mod sparse;
+
 use linfa::prelude::{Dataset, DatasetBase, Fit};
 use linfa_clustering::KMeans;
 use linfa_logistic::LogisticRegression;
