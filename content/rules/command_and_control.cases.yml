@@ -90,3 +90,12 @@
   - window: {dst.external_name: 1, pair.count: 45, pair.age: 2700, pair.interval: 60,
       pair.interval_cv: 0.6, pair.regularity: 0.8, dst.vendor_service: 1}
     record: *handshake
+- rule: C2 beaconing every few seconds
+  fires:
+  - window: {pair.count: 100, pair.age: 200, pair.interval: 2, pair.regularity: 0.9}
+    record: &answered {id.orig_h: 192.168.1.9, id.resp_h: 198.51.100.7, id.resp_p: 8443, proto: tcp,
+      conn_state: SF, resp_bytes: 900}
+  quiet:
+  # A browser's bursts.
+  - window: {pair.count: 100, pair.age: 200, pair.interval: 2, pair.regularity: 0.3}
+    record: *answered

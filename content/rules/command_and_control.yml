@@ -391,3 +391,46 @@ detection:
 falsepositives:
   - Monitoring agents and clients that poll on a fixed timer
 level: medium
+---
+title: C2 beaconing every few seconds
+id: 917f10c6-30f7-5bef-8da9-5758e0748d90
+status: test
+description: >
+  A host opened at least 100 connections to the same external service over three minutes, less than
+  five seconds apart and of nearly the same size. An implant calls this often while its operator
+  works.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.command-and-control
+  - attack.t1071
+logsource:
+  product: watchfire
+  category: flow
+detection:
+  selection:
+    src_internal: true
+    dst_internal: false
+    proto: tcp
+    window.pair.count|gte: 100
+    window.pair.age|gte: 180
+    window.pair.interval|lt: 5
+    window.pair.regularity|gte: 0.75
+    window.pair.bytes_cv|lte: 0.5
+    resp_bytes|gte: 1
+  filter_resolver:
+    dst_port:
+      - 53
+      - 853
+  filter_kept_open: # no handshake: the sensor repeatedly reports one open connection
+    conn_state: OTH
+  filter_popular: # widely installed software that contacts its vendor
+    window.dst.followers|gte: 0.1
+  filter_relay: # proxies relay for their clients, and monitoring systems poll external services
+    window.src.role:
+      - 3
+      - 6
+  condition: selection and not 1 of filter_*
+falsepositives:
+  - Applications that poll an API without keeping their connection open
+level: medium

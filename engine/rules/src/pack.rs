@@ -76,10 +76,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_four_beaconing_rules_are_recognized() {
+    fn all_five_beaconing_rules_are_recognized() {
         let lines = built_in::rules().iter().flat_map(|(_, text)| text.lines());
         let titles = lines.filter_map(|line| line.strip_prefix("title: "));
 
-        assert_eq!(titles.filter(|title| is_beaconing_rule(title)).count(), 4);
+        assert_eq!(titles.filter(|title| is_beaconing_rule(title)).count(), 5);
     }
 }
