@@ -1,5 +1,5 @@
 name: apache-error
-description: The error log of Apache 2.2 and 2.4, with failed basic and digest authentication and ModSecurity denials.
+description: The error log of Apache 2.2 and 2.4, with failed basic and digest authentication and ModSecurity's messages.
 references:
   - https://github.com/apache/httpd/blob/trunk/server/log.c
   - https://github.com/apache/httpd/tree/trunk/modules/aaa
@@ -15,6 +15,10 @@ map:
   time: {from: stamp, format: '%b %d %H:%M:%S%.f %Y'}
   src_ip: remote_addr
   src_port: remote_port
+add:
+  waf_rule: {from: error, extract: 'ModSecurity: .*\[id "([0-9]+)"\]'}
+  waf_data: {from: error, extract: 'ModSecurity: .*\[data "(.*?)"\]'}
+  waf_path: {from: error, extract: 'ModSecurity: .*\[uri "(.*?)"\]'}
 events:
   - when:
       - {code: [AH01617, AH01618, AH01790, AH01792, AH01794]}
@@ -32,6 +36,8 @@ events:
         - {from: code, values: {AH01618: true, AH01790: true, '*': false}}
         - {from: error, values: {'*password mismatch*': false, '*': true}}
 tests:
+  - record: '[Mon Jan 05 08:00:00.000000 2026] [:error] [pid 812] [client 10.0.0.5:5012] ModSecurity: Warning. Pattern match. [id "942100"] [data "Matched Data: s&1"] [uri "/a.php"]'
+    expect: {class: generic, src_ip: 10.0.0.5, waf_rule: '942100', waf_data: 'Matched Data: s&1', waf_path: /a.php}
   - record: '[Mon Jan 05 08:00:00.250000 2026] [auth_basic:error] [pid 812:tid 830] [client 2001:db8::9:5012] AH01617: user ann: authentication failure for "/private/": Password Mismatch'
     expect: {class: authentication, status: failure, time: '2026-01-05T08:00:00.25Z', user: ann, src_ip: '2001:db8::9', auth_method: basic, invalid_user: false}
   - record: '[Mon Jan 05 08:00:01 2026] [error] [client 2001:db8::9:5012] user [client 192.0.2.1] bob not found: /private/'

@@ -1,5 +1,5 @@
 name: nginx-error
-description: The error log of nginx, with failed basic authentication, rate limits and ModSecurity denials.
+description: The error log of nginx, with failed basic authentication, rate limits and ModSecurity's messages.
 logsource: {product: web, service: error}
 reader: regex
 contains: [' [error] ', ' [warn] ', ' [crit] ', ' [alert] ', ' [emerg] ', ' [notice] ', ' [info] ']
@@ -8,6 +8,10 @@ patterns:
 map:
   time: stamp
   src_ip: remote_addr
+add:
+  waf_rule: {from: error, extract: 'ModSecurity: .*\[id "([0-9]+)"\]'}
+  waf_data: {from: error, extract: 'ModSecurity: .*\[data "(.*?)"\]'}
+  waf_path: {from: error, extract: 'ModSecurity: .*\[uri "(.*?)"\]'}
 events:
   - when: {error: ['user "*": password mismatch', 'user "*" was not found in *']}
     class: authentication

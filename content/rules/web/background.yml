@@ -1,6 +1,6 @@
 # Scans and exploits that reach every public server. One finding per source would be dozens a day,
-# so those that the server refused are throttled. The exploit patterns repeat those of the rules in
-# injection.yml and exploits.yml that have `filter_refused`.
+# so those that the server refused are throttled. The exploit patterns cover the same payloads as the
+# rules in injection.yml and exploits.yml that have `filter_refused`.
 title: Refused request with a mass-scanned exploit
 id: cb7fd2e5-9a10-551d-9667-91479d78215f
 name: web_exploit_refused

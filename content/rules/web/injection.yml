@@ -1,5 +1,5 @@
-# Attack payloads in requests. Logs keep URIs percent-encoded, so patterns accept the plain, encoded
-# and double-encoded forms. Public servers receive such payloads daily and the status does not show
+# Attack payloads in requests. A pattern for `uri` must accept the encoded forms too, and one for
+# `uri_decoded` need not. Public servers receive such payloads daily and the status does not show
 # whether one worked, so a single request is low.
 title: Path traversal in a web request
 id: a74e40a8-e4e0-549d-8f14-b58103da9570
@@ -51,12 +51,12 @@ logsource:
   product: web
 detection:
   selection:
-    uri|re:
-      - '(?i)((/|\\x5c|\\|%(25)?(2f|5c))|=)etc(/|\\x5c|\\|%(25)?(2f|5c))+(passwd|shadow|group|hosts|issue|sudoers)([^a-z0-9_=.-]|$)'
-      - '(?i)proc(/|%(25)?2f)self(/|%(25)?2f)(environ|cmdline|cwd|fd|root)'
-      - '(?i)(windows|winnt)(/|\\x5c|\\|%(25)?(2f|5c))+(win\.ini|system\.ini|system32(/|\\x5c|\\|%(25)?(2f|5c)))'
-      - '(?i)(/|\\x5c|\\|%(25)?(2f|5c))boot\.ini'
-      - '(?i)=file(:|%(25)?3a)(/|\\x5c|\\|%(25)?(2f|5c)){2}'
+    uri_decoded|re:
+      - '(?i)([/\\]|=)etc[/\\]+(passwd|shadow|group|hosts|issue|sudoers)([^a-z0-9_=.-]|$)'
+      - '(?i)proc/self/(environ|cmdline|cwd|fd|root)'
+      - '(?i)(windows|winnt)[/\\]+(win\.ini|system\.ini|system32[/\\])'
+      - '(?i)[/\\]boot\.ini'
+      - '(?i)=file:[/\\]{2}'
   filter_refused:
     src_internal: false
     status_code|gte: 300
@@ -104,17 +104,17 @@ logsource:
   product: web
 detection:
   selection:
-    uri|re:
-      - '(?i)union(([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+|(\(|%(25)?28))+((all|distinct)([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+)?select(([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+|(\(|%(25)?28)|%2a|\*)'
-      - '(?i)(([''"]|\\x22|%(25)?2[27])|(\)|%(25)?29)|=-?[0-9]+([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+)([ +]|%(25)?20)*(or|and|xor)(([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+|(\(|%(25)?28))+(not([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+)?([''"]|\\x22|%(25)?2[27])?([0-9]+|[a-z])([''"]|\\x22|%(25)?2[27])?([ +]|%(25)?20)*((=|%(25)?3d)|>|%3e)([ +]|%(25)?20)*(([''"]|\\x22|%(25)?2[27])|[0-9]|(\(|%(25)?28))'
-      - '(?i)([^a-z]|%[0-9a-f]{2})(pg_sleep|sleep|benchmark)(\(|%(25)?28)[0-9]'
-      - '(?i)waitfor([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+delay([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+([''"]|\\x22|%(25)?2[27])'
-      - '(?i)(extractvalue|updatexml|load_file|group_concat|dbms_pipe\.receive_message|utl_inaddr\.get_host_address)(\(|%(25)?28)'
-      - '(?i)information_schema(\.|%2e)|xp_cmdshell|(@@|%40%40)version|into([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+(out|dump)file'
-      - '(?i)(\(|%(25)?28)([ +]|%(25)?20)*select(([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+|(\(|%(25)?28)).*(from|case|null|concat|char)'
-      - '(?i)(([''"]|\\x22|%(25)?2[27])|(\)|%(25)?29)|[0-9])([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+order([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+by([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+[0-9]+([ +]|%(25)?20)*(--|%23)'
-      - '(?i)(;|%3b)([ +]|%(25)?20)*(drop([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+table|insert([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+into|delete([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+from|declare([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+(@|%40)|exec([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+master)'
-      - '(?i)[a-z0-9]([''"]|\\x22|%(25)?2[27])(\)|%(25)?29)?([ +]|%(25)?20)*--(([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+-?|$)'
+    uri_decoded|re:
+      - '(?i)union((\s|/\*[^/]*\*/)+|\()+((all|distinct)(\s|/\*[^/]*\*/)+)?select((\s|/\*[^/]*\*/)+|\(|\*)'
+      - '(?i)([''"]|\)|=-?[0-9]+(\s|/\*[^/]*\*/)+) *(or|and|xor)((\s|/\*[^/]*\*/)+|\()+(not(\s|/\*[^/]*\*/)+)?[''"]?([0-9]+|[a-z])[''"]? *(=|>) *([''"]|[0-9]|\()'
+      - '(?i)[^a-z](pg_sleep|sleep|benchmark)\([0-9]'
+      - '(?i)waitfor(\s|/\*[^/]*\*/)+delay(\s|/\*[^/]*\*/)+[''"]'
+      - '(?i)(extractvalue|updatexml|load_file|group_concat|dbms_pipe\.receive_message|utl_inaddr\.get_host_address)\('
+      - '(?i)information_schema\.|xp_cmdshell|@@version|into(\s|/\*[^/]*\*/)+(out|dump)file'
+      - '(?i)\( *select((\s|/\*[^/]*\*/)+|\().*(from|case|null|concat|char)'
+      - '(?i)([''"]|\)|[0-9])(\s|/\*[^/]*\*/)+order(\s|/\*[^/]*\*/)+by(\s|/\*[^/]*\*/)+[0-9]+ *(--|#)'
+      - '(?i); *(drop(\s|/\*[^/]*\*/)+table|insert(\s|/\*[^/]*\*/)+into|delete(\s|/\*[^/]*\*/)+from|declare(\s|/\*[^/]*\*/)+@|exec(\s|/\*[^/]*\*/)+master)'
+      - '(?i)[a-z0-9][''"]\)? *--((\s|/\*[^/]*\*/)+-?|$)'
   condition: selection
 falsepositives:
   - Untargeted internet scanners
@@ -136,13 +136,13 @@ logsource:
   product: web
 detection:
   selection:
-    uri|re:
-      - '(?i)(<|%(25)?3c)(/|%(25)?2f)?(script|iframe|svg|object|embed)([^a-z]|$)'
-      - '(?i)((<|%(25)?3c)[a-z]+.*(([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+|(/|%(25)?2f))|([''"]|\\x22|%(25)?2[27])([ +]|%(25)?20)*)on(error|load|focus|click|toggle|mouse[a-z]+|animation[a-z]+|pointer[a-z]+)([ +]|%(25)?20)*(=|%(25)?3d)'
-      - '(?i)(<|%(25)?3c)img([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+src'
-      - '(?i)=([ +]|%(25)?20)*(javascript|vbscript)(:|%(25)?3a)'
-      - '(?i)([^a-z]|%[0-9a-f]{2})(alert|prompt|confirm)((\(|%(25)?28)([0-9]|([''"]|\\x22|%(25)?2[27])|(/|%(25)?2f)|document|window)|`|%60)'
-      - '(?i)document\.(cookie|domain)(\)|%(25)?29)'
+    uri_decoded|re:
+      - '(?i)</?(script|iframe|svg|object|embed)([^a-z]|$)'
+      - '(?i)(<[a-z]+.*((\s|/\*[^/]*\*/)+|/)|[''"] *)on(error|load|focus|click|toggle|mouse[a-z]+|animation[a-z]+|pointer[a-z]+) *='
+      - '(?i)<img(\s|/\*[^/]*\*/)+src'
+      - '(?i)= *(javascript|vbscript):'
+      - '(?i)[^a-z](alert|prompt|confirm)(\(([0-9]|[''"]|/|document|window)|`)'
+      - '(?i)document\.(cookie|domain)\)'
   condition: selection
 falsepositives:
   - Untargeted internet scanners
@@ -165,15 +165,15 @@ logsource:
   product: web
 detection:
   selection:
-    uri|re:
-      - '(?i)(`|%60|(\$|%(25)?24)(\(|%(25)?28))([ +]|%(25)?20)*(id|whoami|uname|cat|ls|echo|wget|curl|nc|ncat|bash|sh|ping|nslookup|sleep|chmod|rm|cd|busybox|tftp|powershell|certutil|ipconfig|ifconfig|python3?|perl|touch)(([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+|`|%60|(\)|%(25)?29)|(\$|%(25)?24))'
-      - '(?i)(;|%(25)?3b|\||%(25)?7c|&&|%26%26|%0a)([ +]|%(25)?20)*((whoami|uname|ifconfig|ipconfig)([^a-z0-9_=.-]|$)|(wget|curl|tftp|nc|ncat|busybox|nslookup|powershell|certutil|chmod|echo)([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+|(cat|ls|cd|rm|sh|bash|ping|touch)([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+(-|(/|%(25)?2f))|sleep([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+[0-9]|id([ +]|%(25)?20)*(;|%3b|%23|%0a))'
-      - '(?i)=[0-9.]*(;|%3b|\||%7c)([ +]|%(25)?20)*id(&|$)'
-      - '(?i)(\$|%(25)?24)(\{|%(25)?7b)?IFS([^a-z]|$)'
-      - '(?i)(/|%(25)?2f)bin(/|%(25)?2f)(ba|da|z)?sh(([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+|$)'
-      - '(?i)(/|%(25)?2f)dev(/|%(25)?2f)tcp(/|%(25)?2f)'
-      - '(?i)cmd(\.exe)?(([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+|\?)(/|%(25)?2f)c([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+'
-      - '(?i)(wget|curl)([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+(-[a-z-]+([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+)*https?(:|%(25)?3a)'
+    uri_decoded|re:
+      - '(?i)(`|\$\() *(id|whoami|uname|cat|ls|echo|wget|curl|nc|ncat|bash|sh|ping|nslookup|sleep|chmod|rm|cd|busybox|tftp|powershell|certutil|ipconfig|ifconfig|python3?|perl|touch)((\s|/\*[^/]*\*/)+|`|\)|\$)'
+      - '(?i)(;|\||&&|\n) *((whoami|uname|ifconfig|ipconfig)([^a-z0-9_=.-]|$)|(wget|curl|tftp|nc|ncat|busybox|nslookup|powershell|certutil|chmod|echo)(\s|/\*[^/]*\*/)+|(cat|ls|cd|rm|sh|bash|ping|touch)(\s|/\*[^/]*\*/)+(-|/)|sleep(\s|/\*[^/]*\*/)+[0-9]|id *(;|#|\n))'
+      - '(?i)=[0-9.]*(;|\|) *id(&|$)'
+      - '(?i)\$\{?IFS([^a-z]|$)'
+      - '(?i)/bin/(ba|da|z)?sh((\s|/\*[^/]*\*/)+|$)'
+      - '(?i)/dev/tcp/'
+      - '(?i)cmd(\.exe)?((\s|/\*[^/]*\*/)+|\?)/c(\s|/\*[^/]*\*/)+'
+      - '(?i)(wget|curl)(\s|/\*[^/]*\*/)+(-[a-z-]+(\s|/\*[^/]*\*/)+)*https?:'
   filter_refused:
     src_internal: false
     status_code|gte: 300
@@ -281,11 +281,11 @@ logsource:
   product: web
 detection:
   selection:
-    uri|re:
-      - '(?i)((\{|%(25)?7b)(\{|%(25)?7b)|(\$|%(25)?24)(\{|%(25)?7b)|%23(\{|%(25)?7b)|(<|%(25)?3c)%(25)?(=|%(25)?3d))([ +]|%(25)?20)*[0-9]+([ +]|%(25)?20)*(\*|%2a)([ +]|%(25)?20)*([''"]|\\x22|%(25)?2[27])?[0-9]+'
-      - '(?i)(\.|([''"]|\\x22|%(25)?2[27]))__(class|globals|subclasses|builtins|mro)__'
-      - '(?i)__import__(\(|%(25)?28)'
-      - '(?i)(\{|%(25)?7b)(\{|%(25)?7b)([ +]|%(25)?20)*(config\.items|_self\.env|request\.application|lipsum\.|cycler\.)'
+    uri_decoded|re:
+      - '(?i)(\{\{|\$\{|#\{|<%=) *[0-9]+ *\* *[''"]?[0-9]+'
+      - '(?i)(\.|[''"])__(class|globals|subclasses|builtins|mro)__'
+      - '(?i)__import__\('
+      - '(?i)\{\{ *(config\.items|_self\.env|request\.application|lipsum\.|cycler\.)'
   condition: selection
 falsepositives:
   - Untargeted internet scanners
@@ -308,11 +308,11 @@ logsource:
   product: web
 detection:
   selection:
-    uri|re:
-      - '(?i)(php(:|%(25)?3a)(/|%(25)?2f){2}(input|filter)|(expect|phar|zip)(:|%(25)?3a)(/|%(25)?2f){2}|data(:|%(25)?3a)((/|%(25)?2f){2})?text(/|%(25)?2f)plain)'
+    uri_decoded|re:
+      - '(?i)(php:/{2}(input|filter)|(expect|phar|zip):/{2}|data:(/{2})?text/plain)'
       - '(?i)allow_url_include|auto_prepend_file'
-      - '(?i)(<|%(25)?3c)(\?|%3f)(php|(=|%(25)?3d))'
-      - '(?i)([^a-z_.]|%[0-9a-f]{2})(eval|assert|system|passthru|shell_exec|phpinfo|base64_decode|file_put_contents|md5|die)(\(|%(25)?28)((\)|%(25)?29)|([''"]|\\x22|%(25)?2[27])|(\$|%(25)?24)|[0-9]|[a-z_0-9]+((\(|%(25)?28)|(\)|%(25)?29)))'
+      - '(?i)<\?(php|=)'
+      - '(?i)[^a-z_.](eval|assert|system|passthru|shell_exec|phpinfo|base64_decode|file_put_contents|md5|die)\((\)|[''"]|\$|[0-9]|[a-z_0-9]+(\(|\)))'
       - '(?i)pearcmd.*config-create'
   filter_refused:
     src_internal: false
@@ -504,8 +504,8 @@ id: a90736e1-75dd-56f0-b235-df070d6cc2cc
 name: web_injection_processed
 status: test
 description: >
-  A query contains quotes, brackets or comments in a form typical of injection, and the server did
-  not refuse it. This is a building block for the sustained injection correlation.
+  A query contains SQL, a command, a path traversal or a tag, and the server did not refuse it. This
+  is a building block for the sustained injection correlations.
 author: Watchfire
 date: 2026-12-28
 tags:
@@ -519,11 +519,13 @@ detection:
     status_code:
       - 200
       - 500
-    cs-uri-query|re:
-      - '(?i)(([''"]|\\x22|%(25)?2[27])|(\)|%(25)?29)|[0-9])([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+(and|or|union|order([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+by)([ +]|%(25)?(20|09|0a)|/\*[^/]*\*/)+.*((=|%(25)?3d)[0-9]|(\(|%(25)?28)select|null|--|%23)'
-      - '(?i)(sleep|benchmark|extractvalue)(\(|%(25)?28)'
-      - '(?i)((\.|%(25)?2e){2}(/|\\x5c|\\|%(25)?(2f|5c))){2}'
-      - '(?i)(<|%(25)?3c)(script|svg|img)'
+    uri_decoded|re:
+      - '(?i)[?&].*([''")]|[0-9])(\s|/\*[^/]*\*/)*\b(and|or|union|order(\s|/\*[^/]*\*/)+by)(\s|/\*[^/]*\*/)+.*([=<>] *[''"0-9]|\(select|null|--|#)'
+      - '(?i)[?&].*(sleep|benchmark|extractvalue|updatexml)\('
+      - '(?i)[?&].*\( *select(\s|/\*[^/]*\*/|\().*\b(from|case|concat)\b'
+      - '(?i)[?&].*(\.\.[/\\].*(\.\.[/\\]|etc/)|=/etc/|php://filter)'
+      - '(?i)[?&].*(;|\||&&|`|\$\() *(id|whoami|uname|hostname|cat|ls|dir|type|echo|sleep|ping|wget|curl|nc|bash|sh)( |;|`|\)|$)'
+      - '(?i)[?&].*<(script|svg|img)'
   condition: selection
 falsepositives:
   - Searches for program code
@@ -555,4 +557,82 @@ custom_attributes:
   rsigma.action: reset
 falsepositives:
   - Authorized penetration tests
+level: medium
+---
+title: Several injection payloads for one web page
+id: 0ca7eaaf-9f15-57dc-8914-a7be1670bc99
+name: web_injection_repeated
+status: test
+description: >
+  One source sent at least five different injection payloads to one page in ten minutes, and the
+  application processed them. This is a building block for a correlation.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.initial-access
+  - attack.t1190
+correlation:
+  type: value_count
+  rules:
+    - web_injection_processed
+  group-by:
+    - src_ip
+    - cs-uri-stem
+  timespan: 10m
+  condition:
+    field: uri
+    gte: 5
+falsepositives:
+  - Untargeted internet scanners
+level: informational
+---
+title: Web request with a query from an internal host
+id: 97b3c8bb-01fe-59e6-a146-8555f769a49c
+name: web_internal_query
+status: test
+description: >
+  An internal host sent a request whose query has a quote, a separator or a path. This is a building
+  block for a correlation.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.initial-access
+  - attack.t1190
+logsource:
+  product: web
+  service: access
+detection:
+  selection:
+    src_internal: true
+    uri_decoded|re: '[?&].*([''"<;|`(]|\.\.[/\\]|=/etc/)'
+  condition: selection
+falsepositives:
+  - Any use of an internal application
+level: informational
+---
+title: Injection attack from an internal host
+id: 944fbdb9-3bf4-5b1f-ac39-f9695eea979f
+status: test
+description: >
+  An internal host sent at least five different injection payloads to one page, and the application
+  processed them. Unlike the scanners of the internet, it is already inside.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.initial-access
+  - attack.t1190
+correlation:
+  type: temporal
+  rules:
+    - web_injection_repeated
+    - web_internal_query
+  group-by:
+    - src_ip
+    - cs-uri-stem
+  timespan: 10m
+custom_attributes:
+  rsigma.action: reset
+falsepositives:
+  - Authorized penetration tests
+  - A reverse proxy that hides the addresses of clients
 level: medium

@@ -8,6 +8,7 @@
 //! *Typed* fields are those of the event model, and *untyped* ones the rest of the record, in
 //! `extra`. A *keyword* is a Sigma string without a field, which may match anywhere.
 
+mod decoded_uri;
 mod typed_value;
 
 pub use typed_value::typed_value;
@@ -17,7 +18,7 @@ use crate::patterns::PatternCache;
 use crate::taxonomy::{field_aliases, is_native};
 use domain::context::logged;
 use domain::event::{Value, path_after};
-use domain::{Endpoint, Event, Host, Text};
+use domain::{Body, Endpoint, Event, Host, Text};
 use features::window_fields::WindowValues;
 use rsigma_eval::EventValue;
 use std::borrow::Cow;
@@ -71,6 +72,7 @@ pub struct EventView<'a> {
     names: OnceCell<FieldNames>,
     /// All strings of the event, one per line, built for the first keyword search.
     texts: OnceCell<String>,
+    decoded_uri: OnceCell<String>,
     /// The results of earlier pattern searches in the same batch.
     pub cache: Option<&'a PatternCache>,
 }
@@ -128,6 +130,7 @@ impl<'a> EventView<'a> {
             dst: OnceCell::new(),
             names: OnceCell::new(),
             texts: OnceCell::new(),
+            decoded_uri: OnceCell::new(),
             cache: None,
         }
     }
@@ -172,7 +175,22 @@ impl<'a> EventView<'a> {
             Field::RawRecord => Some(EventValue::Str(Cow::Borrowed(self.raw_text()))),
             Field::AllStrings => Some(EventValue::Str(Cow::Borrowed(self.all_strings()))),
             Field::LogHost => self.log_host(),
+            Field::DecodedUri => self.decoded_uri(path),
         }
+    }
+
+    #[inline(never)]
+    fn decoded_uri(&self, path: &str) -> Option<EventValue<'_>> {
+        self.event.extra(path).map(borrowed).or_else(|| {
+            let Body::Http(http) = &self.event.body else { return None };
+            let uri = http.uri.as_deref()?;
+            let decoded = if uri.contains(['%', '?', '\\']) {
+                self.decoded_uri.get_or_init(|| decoded_uri::decode(uri))
+            } else {
+                uri
+            };
+            Some(EventValue::Str(Cow::Borrowed(decoded)))
+        })
     }
 
     // Few rules read this field, so it stays out of the code of `value`, which they all run.

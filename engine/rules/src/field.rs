@@ -183,6 +183,9 @@ const RAW_FIRST: &[&str] = &[
 /// The name of [`Field::RawRecord`].
 pub const RAW_RECORD: &str = "raw_record";
 
+/// The name of [`Field::DecodedUri`].
+const DECODED_URI: &str = "uri_decoded";
+
 /// The name of [`Field::LogHost`].
 pub const LOG_HOST: &str = "log_host";
 
@@ -216,6 +219,9 @@ pub enum Field {
     /// The machine that logged the event: an untyped field of this name, or else the first of the
     /// [`log_host_fields`] that the event has.
     LogHost,
+    /// A request's path and query as the application reads them, unless the record has an untyped
+    /// field of this name.
+    DecodedUri,
 }
 
 impl Field {
@@ -227,6 +233,7 @@ impl Field {
         match TypedField::parse(path) {
             None if path == RAW_RECORD => Self::RawRecord,
             None if path == LOG_HOST => Self::LogHost,
+            None if path == DECODED_URI => Self::DecodedUri,
             Some(typed) if RAW_FIRST.contains(&path) => Self::RawFirst(typed),
             Some(typed) => Self::Typed(typed),
             None => Self::Untyped,

@@ -253,7 +253,9 @@ impl Shape {
                     .find(|found| *found != Lookup::Absent)
                     .unwrap_or(Lookup::Absent)
             }
-            Field::Window(_) | Field::RawRecord | Field::AllStrings => Lookup::Unknown,
+            Field::Window(_) | Field::RawRecord | Field::AllStrings | Field::DecodedUri => {
+                Lookup::Unknown
+            }
         }
     }
 
