@@ -1,6 +1,7 @@
 //! One-line event summaries.
 
 mod windows;
+mod zeek;
 
 use domain::event::{
     ApiCall, AuthActivity, AuthOutcome, Authentication, Http, Process, Value, file_name,
@@ -105,17 +106,30 @@ fn summarize_action(event: &Event) -> String {
             or_dash(&dns.query),
             or_dash(&dns.rcode)
         ),
-        Body::Tls(tls) => format!("TLS to {}", or_dash(&tls.server_name)),
+        Body::Tls(tls) => {
+            tls.server_name.as_ref().map_or("TLS handshake".into(), |name| format!("TLS to {name}"))
+        }
         Body::Authentication(auth) => summarize_logon(event, auth),
         Body::Finding(alert) => format!("alert: {}", alert.name),
         Body::File(file) => format!("file {} ({})", or_dash(&file.name), or_dash(&file.mime)),
         Body::Anomaly(anomaly) => format!("protocol anomaly: {}", anomaly.name),
         Body::Generic if event.is_host_activity() => summarize_host_record(event),
+        Body::Generic if let Some(action) = describe_record(event) => action,
         Body::Generic => {
             let by = event.user.as_ref().map_or(String::new(), |user| format!(", by {user}"));
             summarize_host_record(event) + &by
         }
     }
+}
+
+/// Describes the generic records of network and web logs that rules report.
+fn describe_record(event: &Event) -> Option<String> {
+    if event.origin.product == "zeek" {
+        return zeek::describe(event);
+    }
+    let text = |name| event.extra(name)?.as_str().map(|text| abbreviate(text, MAX_VALUE_CHARS));
+    let data = text("waf_data").map_or(String::new(), |data| format!(": {data}"));
+    Some(format!("ModSecurity rule {} on {}{data}", text("waf_rule")?, text("waf_path")?))
 }
 
 /// Returns whether the summary of an event says more than which log it is from.
@@ -124,6 +138,7 @@ pub fn is_described(event: &Event) -> bool {
     !matches!(event.body, Body::Generic)
         || event.process().is_some()
         || event.api_call().is_some()
+        || describe_record(event).is_some()
         || (event.origin.product == "windows" && summary_fields(event).next().is_some())
 }
 

@@ -24,11 +24,15 @@ pub(crate) const SCRIPTS_PATH: &str = "loaded_scripts";
 
 /// The keys that identify each log in JSON without `_path`. The first entry whose keys are all
 /// present wins, because some logs also contain the keys of later entries.
-const IDENTIFYING_KEYS: [(&str, &[&str]); 31] = [
+const IDENTIFYING_KEYS: [(&str, &[&str]); 35] = [
     ("conn", &["conn_state"]),
     ("conn", &["orig_ip_bytes"]),
     ("sip", &["call_id"]),
     ("kerberos", &["request_type"]),
+    ("ntlm", &["server_nb_computer_name"]),
+    ("ntlm", &["hostname", "domainname", "username"]),
+    ("x509", &["certificate.serial"]),
+    ("pe", &["compile_ts", "is_exe"]),
     ("ftp", &["command", "reply_code"]),
     ("ftp", &["command", "arg"]),
     ("smb_files", &["action", "path", "name"]),
@@ -80,6 +84,7 @@ impl ZeekLog {
             "notice" => Self::Notice,
             "files" => Self::Files,
             "weird" => Self::Weird,
+            "kerberos" => Self::Kerberos,
             _ => Self::Other,
         }
     }
@@ -103,7 +108,8 @@ impl ZeekLog {
             })),
             Self::Files => Body::File(Box::default()),
             Self::Weird => Body::Anomaly(Box::default()),
-            Self::Other => Body::Generic,
+            // A password check is not a logon to the domain controller.
+            Self::Kerberos | Self::Other => Body::Generic,
         })
     }
 }
@@ -131,7 +137,12 @@ pub(crate) fn assign(
         Slot::User => draft.user = value.into_text(),
         Slot::Label => draft.label = value.into_text(),
         Slot::DetailedLabel => draft.detailed_label = value.into_text(),
-        Slot::Extra => {
+        Slot::Extra | Slot::Principal => {
+            if slot == Slot::Principal {
+                // Zeek writes `name/REALM`.
+                let name = value.as_str().and_then(|principal| principal.split('/').next());
+                draft.user = name.filter(|name| !name.is_empty()).map(Text::from);
+            }
             draft.typed -= 1;
             draft.add_extra(name, value);
         }

@@ -13,6 +13,7 @@ pub(crate) enum ZeekLog {
     Notice,
     Files,
     Weird,
+    Kerberos,
     Other,
 }
 
@@ -40,6 +41,8 @@ pub(crate) enum Slot {
     FileMime, FileName, SeenBytes, Carrier, Md5, Sha1, Sha256, TxHosts, RxHosts, ConnUids,
     // weird
     Name, Detail,
+    // kerberos
+    Principal,
 }
 
 impl Slot {
@@ -170,7 +173,8 @@ fn other_slot(log: ZeekLog, name: &str) -> Slot {
         (ZeekLog::Files, "conn_uids") => Slot::ConnUids,
         (ZeekLog::Weird, "name") => Slot::Name,
         (ZeekLog::Weird, "addl") => Slot::Detail,
-        (ZeekLog::Other, "user" | "username") => Slot::User,
+        (ZeekLog::Kerberos, "client") => Slot::Principal,
+        (ZeekLog::Other | ZeekLog::Kerberos, "user" | "username") => Slot::User,
         _ => Slot::Extra,
     }
 }

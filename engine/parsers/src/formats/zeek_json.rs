@@ -31,9 +31,13 @@ fn path_by_keys(fields: &Fields) -> &'static str {
 pub(crate) fn claims(fields: &Fields) -> bool {
     let is_zeek_key =
         |name: &str| name == "_path" || field_slot(ZeekLog::Other, name) == Slot::SrcHost;
-    let is_typed_log = || ZeekLog::from_path(path_by_keys(fields)) != ZeekLog::Other;
+    // The keys of the other logs are too common to identify Zeek without its addresses.
+    let has_own_keys = || match path_by_keys(fields) {
+        "pe" | "x509" => true,
+        path => !matches!(ZeekLog::from_path(path), ZeekLog::Kerberos | ZeekLog::Other),
+    };
     fields.iter().any(|(name, _)| is_zeek_key(name))
-        || (json::has(fields, "ts") && (json::get_map(fields, "id").is_some() || is_typed_log()))
+        || (json::has(fields, "ts") && (json::get_map(fields, "id").is_some() || has_own_keys()))
         || is_script(fields)
 }
 
