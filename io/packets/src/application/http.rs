@@ -23,6 +23,12 @@ pub(super) fn is_final_response(data: &[u8]) -> bool {
 /// Adds the fields of an `http` record. `response` may be empty.
 /// `line` is the record being built for a captured connection, with the field names of Zeek.
 pub(super) fn write(request: &[u8], response: &[u8], line: &mut Line) {
+    // Like Zeek, recognize a Windows program by its content, whatever the headers claim.
+    let body =
+        response.windows(4).position(|bytes| bytes == b"\r\n\r\n").map(|end| &response[end + 4..]);
+    let is_program = body.is_some_and(|body| body.starts_with(b"MZ"));
+    line.set_some("resp_mime_types", is_program.then_some("application/x-dosexec"));
+
     let request = String::from_utf8_lossy(request);
     let response = String::from_utf8_lossy(response);
 

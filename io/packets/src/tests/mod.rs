@@ -210,3 +210,19 @@ fn records_are_ordered_by_start_despite_different_timeouts() {
     assert_eq!(records.len(), 500);
     assert!(records.is_sorted_by_key(|record| record["id.orig_p"].as_u64()));
 }
+
+#[test]
+fn windows_program_is_recognized_whatever_its_content_type() {
+    let request = b"GET /a.png HTTP/1.1\r\nHost: a.example\r\n\r\n";
+    let response = b"HTTP/1.1 200 OK\r\nContent-Type: image/png\r\n\r\nMZ\x90";
+    let frames = [
+        WEB.tcp(0, SYN, 0, b""),
+        WEB.tcp(1, SYN | ACK, 0, b""),
+        WEB.tcp(0, ACK, 1, request),
+        WEB.tcp(1, ACK, 1, response),
+    ];
+    let records = convert(&pcap(1, &(0..).zip(frames).collect::<Vec<_>>())).records;
+
+    let http = records.iter().find(|record| record["_path"] == "http").unwrap();
+    assert_eq!(http["resp_mime_types"], "application/x-dosexec");
+}
