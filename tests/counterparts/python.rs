@@ -33,6 +33,7 @@ python_tests! {
     shipper_protocols,
     syslog_shippers,
     reverse_proxy,
+    weak_website,
     nats_authentication,
     kafka_and_s3,
     bucket,

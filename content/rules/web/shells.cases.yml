@@ -63,3 +63,30 @@
       - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "GET /wso.php HTTP/1.1" 404 512'
   quiet:
     - - {times: 5, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "GET /r57.php HTTP/1.1" 404 512'}
+
+- rule: 'Request to a script that has one client'
+  fires:
+    - {window: {web.script_clients: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 512'}
+  quiet:
+    - {window: {web.script_clients: 3}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 512'}
+    - {window: {web.script_clients: 1, web.script_linked: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 512'}
+    - {window: {web.script_clients: 1, web.client_assets: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 512'}
+    - {window: {web.script_clients: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /xmlrpc.php HTTP/1.1" 200 512'}
+    - {window: {web.script_clients: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "GET /a.php HTTP/1.1" 200 512'}
+
+- rule: 'Web shell: one client works with an unlinked script'
+  fires:
+    - window: {web.script_clients: 1}
+      record:
+        - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 1'
+        - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 2'
+        - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 3'
+        - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 4'
+        - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 5'
+        - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 6'
+        - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 7'
+        - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 8'
+  quiet:
+    - window: {web.script_clients: 1}
+      record:
+        - {times: 20, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 512'}

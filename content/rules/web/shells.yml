@@ -229,3 +229,67 @@ falsepositives:
   - Untargeted internet scanners
   - Authorized penetration tests
 level: informational
+---
+title: Request to a script that has one client
+id: 0d1476e7-26bb-5f82-9b89-2faf897c749f
+name: web_private_script
+status: test
+description: >
+  A script that no page links to, and that at most two addresses use, answered a client that loads
+  no images or style sheets. This is a building block for a correlation.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1505.003
+logsource:
+  product: web
+  service: access
+detection:
+  selection:
+    status_code: 200
+    window.web.script_clients:
+      - 1
+      - 2
+    window.web.script_linked: 0
+    window.web.client_assets: 0
+  input_posted:
+    method: POST
+  input_query:
+    cs-uri-query|contains: '='
+  filter_authenticated:
+    user|exists: true
+  filter_interface: # entry points, and the scripts that programs call
+    cs-uri-stem|re: '(?i)/(index|default|remote|api|api_jsonrpc|ajax|admin-ajax|rest|rpc|jsonrpc|xmlrpc|soap|graphql|webhooks?|cron|wp-cron|login|wp-login|status|health|feed|rss|search|matomo|piwik)\.[a-z0-9]+$|\.asmx$'
+  condition: selection and 1 of input_* and not 1 of filter_*
+falsepositives:
+  - Interfaces for programs
+level: informational
+---
+title: 'Web shell: one client works with an unlinked script'
+id: 6a2d9e97-6f64-5ee7-9de0-cf5988d6df98
+status: test
+description: >
+  One client got answers of at least eight different sizes in an hour from a script that no page
+  links to and that hardly anyone else uses. A web shell answers each command differently.
+author: Watchfire
+date: 2027-01-04
+tags:
+  - attack.persistence
+  - attack.t1505.003
+correlation:
+  type: value_count
+  rules:
+    - web_private_script
+  group-by:
+    - src_ip
+    - cs-uri-stem
+  timespan: 1h
+  condition:
+    field: response_body_len
+    gte: 8
+custom_attributes:
+  rsigma.action: reset
+falsepositives:
+  - An interface that one program calls
+level: medium

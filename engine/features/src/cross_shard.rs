@@ -30,6 +30,7 @@ mod logon_history;
 mod logon_windows;
 mod logons;
 pub(crate) mod principals;
+mod web_scripts;
 mod workload_keys;
 
 use crate::account::{AccountState, SiteNovelty};
@@ -58,6 +59,7 @@ pub(crate) use logon_history::LogonHistory;
 pub(crate) use logons::{FailureReports, LogonSource, network_hash};
 use principals::{MAX_PRINCIPALS, PrincipalProfile, PrincipalWindows};
 use serde::{Deserialize, Serialize};
+use web_scripts::{WebClient, WebScript};
 use workload_keys::WorkloadKey;
 
 /// Capacity of each table: one hour of destinations, accounts or logon sources at a large site. At
@@ -119,6 +121,8 @@ pub struct CrossShardState {
     principals: StateTable<PrincipalProfile>,
     principal_windows: StateTable<PrincipalWindows>,
     workload_keys: StateTable<WorkloadKey>,
+    web_scripts: StateTable<WebScript>,
+    web_clients: StateTable<WebClient>,
     sites: StateTable<SiteHosts>,
     /// Keyed by domain, external host or program.
     prevalences: StateTable<Prevalence>,
@@ -164,6 +168,8 @@ impl CrossShardState {
             principals: StateTable::new(principals),
             principal_windows: StateTable::new(principals),
             workload_keys: StateTable::new(capacity),
+            web_scripts: StateTable::new(capacity),
+            web_clients: StateTable::new(capacity),
             sites: StateTable::new(2 * MAX_SITES * TIMELINES),
             prevalences: StateTable::new(capacity),
             host_profiles: StateTable::new(capacity),
@@ -274,6 +280,10 @@ impl CrossShardState {
         } else if let Body::Flow(flow) = &event.body {
             self.update_floods(event, flow, owner, window);
             self.update_ipv6_probes(event, flow, owner, window);
+        } else if let Body::Http(http) = &event.body {
+            if event.is_from_access_log() {
+                self.update_web_script(event, http, owner, window);
+            }
         } else if let Some(logon) = DomainLogon::of(event) {
             self.update_domain_client(event, logon, owner, window);
         }
@@ -299,7 +309,7 @@ impl CrossShardState {
 
     /// Returns the tables that are keyed by entity. `novelty` and `sites` are left out, because
     /// they have room for every site and hold nothing about a single entity.
-    fn tables(&mut self) -> [&mut dyn Table; 16] {
+    fn tables(&mut self) -> [&mut dyn Table; 18] {
         [
             &mut self.destinations,
             &mut self.accounts,
@@ -311,6 +321,8 @@ impl CrossShardState {
             &mut self.principals,
             &mut self.principal_windows,
             &mut self.workload_keys,
+            &mut self.web_scripts,
+            &mut self.web_clients,
             &mut self.prevalences,
             &mut self.host_profiles,
             &mut self.flood_meters,

@@ -118,11 +118,29 @@ pub enum StateKind {
     Activity = 29,
     /// The days on which, or the actors for whom, a rule has matched.
     Routine = 30,
+    /// The clients of a script on a web server, and whether a page links to it.
+    WebScript = 31,
+    /// The time at which a web client last loaded an image, script or style sheet.
+    WebClient = 32,
+    /// The lookups and the latest suspicious destination of an internal host.
+    Client = 33,
+    /// The name and the hosts of an address.
+    Address = 34,
+    /// A host's traffic to one port of a rare address.
+    Contact = 35,
+    /// The traits of a site's rare destinations.
+    SiteTraits = 36,
+    /// The highest scores in a process tree.
+    ProcessTree = 37,
+    /// A pretrained model's highest score for a host on one day.
+    HostPeak = 38,
+    /// The counts of those scores at a site.
+    SitePeaks = 39,
 }
 
 impl StateKind {
     /// All kinds, indexed by discriminant.
-    pub const ALL: [Self; 31] = [
+    pub const ALL: [Self; 40] = [
         Self::Source,
         Self::Compact,
         Self::Pair,
@@ -154,6 +172,15 @@ impl StateKind {
         Self::WorkloadKey,
         Self::Activity,
         Self::Routine,
+        Self::WebScript,
+        Self::WebClient,
+        Self::Client,
+        Self::Address,
+        Self::Contact,
+        Self::SiteTraits,
+        Self::ProcessTree,
+        Self::HostPeak,
+        Self::SitePeaks,
     ];
 
     pub fn from_u8(number: u8) -> Option<Self> {
@@ -167,12 +194,21 @@ impl StateKind {
     }
 
     /// Returns `true` for the state that is kept beside the findings: taints, activities, routines,
-    /// and the windows of hosts and accounts.
+    /// the windows of hosts and accounts, and the state of the pretrained models.
     pub fn follows_verdicts(self) -> bool {
-        matches!(
-            self,
-            Self::WindowProfile | Self::Popularity | Self::Taint | Self::Activity | Self::Routine
-        )
+        self.is_pretrained()
+            || matches!(
+                self,
+                Self::WindowProfile
+                    | Self::Popularity
+                    | Self::Taint
+                    | Self::Activity
+                    | Self::Routine
+            )
+    }
+
+    pub fn is_pretrained(self) -> bool {
+        (Self::Client..=Self::SitePeaks).contains(&self)
     }
 }
 
@@ -232,7 +268,7 @@ pub fn group_bit(entity: EntityId) -> u64 {
 }
 
 /// The state in one row of a table, which can be saved as a [`StateEntry`].
-pub(crate) trait Checkpointed: Serialize + DeserializeOwned {
+pub trait Checkpointed: Serialize + DeserializeOwned {
     const KIND: StateKind;
 
     /// Checks the invariants that scorers rely on. The state may come from another node.
@@ -251,7 +287,7 @@ pub(crate) fn encode_entry<S: Checkpointed>(id: EntryId, state: &S) -> StateEntr
 }
 
 /// Appends the entries of `table` that changed or were evicted since its last checkpoint.
-pub(crate) fn append_changed<S: Checkpointed + Default>(
+pub fn append_changed<S: Checkpointed + Default>(
     table: &mut StateTable<S>,
     entries: &mut Vec<StateEntry>,
 ) {
@@ -260,7 +296,7 @@ pub(crate) fn append_changed<S: Checkpointed + Default>(
 }
 
 /// Decodes and validates an entry's state.
-pub(crate) fn decode_entry<S: Checkpointed>(entry: &StateEntry) -> Result<S, Error> {
+pub fn decode_entry<S: Checkpointed>(entry: &StateEntry) -> Result<S, Error> {
     let packing_error = || Error::Packing(entry.bytes.len());
     let (length, packed) = entry.bytes.split_first_chunk().ok_or_else(packing_error)?;
     let length = usize::from(u16::from_le_bytes(*length));

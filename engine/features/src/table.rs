@@ -354,6 +354,11 @@ impl<V: Default> StateTable<V> {
         self.slots.iter().map(|slot| &slot.value)
     }
 
+    /// Like [`Self::values`]. A change is not recorded for the next checkpoint.
+    pub fn values_mut(&mut self) -> impl Iterator<Item = &mut V> {
+        self.slots.iter_mut().map(|slot| &mut slot.value)
+    }
+
     pub fn len(&self) -> usize {
         self.slots.len()
     }

@@ -248,6 +248,14 @@ window_fields! {
         "1 if AWS issued the call's access key to a function, container, build or instance",
     ApiWorkloadKeyMoved "api.workload_key_moved"
         "1 if such a key was first used from another public network than that of this call",
+    WebScriptClients "web.script_clients"
+        "for a successful request to a script in an access log, the addresses that the script has \
+         answered, up to 4",
+    WebScriptLinked "web.script_linked"
+        "1 if a request to this script has named another page of the site as its referrer",
+    WebClientAssets "web.client_assets"
+        "1 if this script's client, by address and user agent, has loaded an image, a style sheet \
+         or JavaScript within a day",
 }
 
 impl WindowField {

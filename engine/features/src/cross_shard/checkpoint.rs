@@ -35,6 +35,8 @@ impl CrossShardState {
         append_changed(&mut self.principals, &mut entries);
         append_changed(&mut self.principal_windows, &mut entries);
         append_changed(&mut self.workload_keys, &mut entries);
+        append_changed(&mut self.web_scripts, &mut entries);
+        append_changed(&mut self.web_clients, &mut entries);
         append_changed(&mut self.novelty, &mut entries);
         append_changed(&mut self.sites, &mut entries);
         append_changed(&mut self.prevalences, &mut entries);
@@ -65,6 +67,8 @@ impl CrossShardState {
             StateKind::WatchedNetwork => *self.watched_networks.touch(key) = decode_entry(entry)?,
             StateKind::LogonHistory => *self.logon_histories.touch(key) = decode_entry(entry)?,
             StateKind::WorkloadKey => *self.workload_keys.touch(key) = decode_entry(entry)?,
+            StateKind::WebScript => *self.web_scripts.touch(key) = decode_entry(entry)?,
+            StateKind::WebClient => *self.web_clients.touch(key) = decode_entry(entry)?,
             StateKind::PrincipalWindows => {
                 *self.principal_windows.touch(key) = decode_entry(entry)?
             }
