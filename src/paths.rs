@@ -195,8 +195,9 @@ pub fn read_bundle(path: &Path) -> Result<Bundle> {
     let bytes = std::fs::read(path).with_context(|| path.display().to_string())?;
     let decode = || -> Result<Bundle> {
         let bundle = Bundle::decode(&bytes)?;
-        // Only a check: the baselines of hosts and accounts must be readable too.
+        // Only a check: the window models and the pretrained ones must be readable too.
         entities::Snapshot::from_bundle(&bundle)?;
+        pretrained::PretrainedModels::from_bundle(&bundle)?;
         Ok(bundle)
     };
     decode().with_context(|| {

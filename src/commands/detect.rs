@@ -82,12 +82,19 @@ pub struct Arguments {
     /// Disable the built-in rules
     #[arg(long, alias = "no-shipped-rules")]
     no_built_in_rules: bool,
+    /// Turn these models off, separated by commas
+    #[arg(long, value_name = "NAME", value_delimiter = ',')]
+    #[arg(value_parser = super::models::model_parser())]
+    without_model: Vec<domain::DetectorKind>,
     /// Acceptable rate of false positives from the event models: N/day, N/million (events) or N%
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
-    /// Acceptable false incidents from the models of hosts and accounts, per 100 hosts per day
+    /// Acceptable false incidents from baselines and pretrained models, per 100 hosts per day
     #[arg(long, default_value_t, value_name = "N")]
     incident_budget: IncidentBudget,
+    /// Let the models also report rare records without typed fields, such as syslog messages
+    #[arg(long)]
+    report_generic_anomalies: bool,
     /// Severity of incidents of failed guessing and scanning from outside: `low`, or that of their
     /// `findings`
     #[arg(long, default_value = "low", value_name = "CHOICE")]
@@ -273,6 +280,8 @@ fn prepare(arguments: &Arguments) -> Result<(RunRequest, bool)> {
         shards: arguments.shards,
         seed: arguments.seed,
         incident_budget: arguments.incident_budget,
+        disabled_models: arguments.without_model.iter().copied().collect(),
+        reports_generic_anomalies: arguments.report_generic_anomalies,
         background_severity: arguments.background_severity,
         internal_networks: arguments.networks.internal(),
         command: std::env::args().collect(),

@@ -171,7 +171,7 @@ fn print_change(change: &LabelEffect) {
     if let Comparison { before: Some(before), after: Some(after) } = change.bayes {
         println!("    Bayes detector score: {before:.3} without labels, {after:.3} with labels");
     }
-    let Comparison { before, after } = change.threshold;
+    let Some(Comparison { before, after }) = change.threshold else { return };
     println!(
         "    detector threshold for {} events: {before:.2} without labels, {after:.2} with labels",
         change.class.name()

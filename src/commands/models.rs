@@ -4,6 +4,8 @@ use crate::options::FormatArgs;
 use crate::paths;
 use anyhow::Result;
 use clap::Args;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use coordination::model_switch::ModelScope;
 use domain::DetectorKind;
 use serde_json::Value;
 use std::path::PathBuf;
@@ -68,4 +70,14 @@ pub fn show(bundle: &Value) {
         let kinds = DetectorKind::PER_WINDOW.map(DetectorKind::name).join(", ");
         println!("  {:15} {baselines:>7} stored baselines; detectors: {kinds}", "window");
     }
+    if let Some(terms) = bundle["pretrained"]["terms"].as_u64() {
+        let kinds = DetectorKind::PRETRAINED.map(DetectorKind::name).join(", ");
+        println!("  {:15} {terms:>7} weighted terms; detectors: {kinds}", "pretrained");
+    }
+}
+
+/// Parses the name of a model in an option.
+pub fn model_parser() -> impl TypedValueParser<Value = DetectorKind> {
+    PossibleValuesParser::new(DetectorKind::ALL.map(DetectorKind::name))
+        .try_map(|name| ModelScope::parse_model(&name))
 }

@@ -1,5 +1,7 @@
 //! `watchfire train`: trains a model bundle on known-good logs.
 
+mod processes;
+
 use crate::dates::DateArgs;
 use crate::networks::NetworkArgs;
 use crate::parser_files::ParserArgs;
@@ -7,8 +9,10 @@ use crate::paths;
 use anyhow::{Context, Result, bail};
 use clap::Args;
 use learning::{CLASS_MIN_ROWS, TrainingConfig};
+use models::bundle::Bundle;
 use pipeline::training::{TrainedBundle, train_bundle};
 use standalone::RejectedInput;
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 const AFTER_HELP: &str = "\
@@ -17,13 +21,14 @@ the baselines of hosts and accounts. The same logs and seed give the same file.
 
 Examples:
   watchfire train --out office.model last-month/
-  watchfire detect --model office.model today/";
+  watchfire detect --model office.model today/
+  watchfire train --out own.model --process-table commands.csv last-month/";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Arguments {
     /// Known-good logs: files or directories, optionally compressed
-    #[arg(required = true, value_name = "PATH")]
+    #[arg(required_unless_present = "process_table", value_name = "PATH")]
     paths: Vec<PathBuf>,
     /// Output file for the bundle
     #[arg(long = "out", alias = "output", value_name = "FILE")]
@@ -35,6 +40,8 @@ pub struct Arguments {
     #[arg(long, default_value_t = 1)]
     version: u32,
     #[command(flatten)]
+    processes: processes::ProcessArgs,
+    #[command(flatten)]
     networks: NetworkArgs,
     #[command(flatten)]
     context: super::context::ContextArgs,
@@ -45,6 +52,25 @@ pub struct Arguments {
 }
 
 pub async fn run(arguments: Arguments) -> Result<()> {
+    let pretrained = arguments.processes.models()?;
+    let (bundle, events) = if arguments.paths.is_empty() {
+        (Bundle::new(arguments.version, arguments.seed, "a table of commands", BTreeMap::new())?, 0)
+    } else {
+        train_on_logs(&arguments).await?
+    };
+    let bundle = pretrained.add_to(bundle)?;
+
+    let bytes = bundle.encode()?;
+    let path = arguments.output.display();
+    std::fs::write(&arguments.output, &bytes).with_context(|| path.to_string())?;
+    println!("trained on {events} events; wrote the bundle to {path} ({} bytes)", bytes.len());
+    crate::commands::models::show(&pipeline::recorder::describe(&bundle));
+    println!("next: watchfire detect --model {path} PATH");
+    Ok(())
+}
+
+/// Returns the models of events and windows, and the number of events in the logs.
+async fn train_on_logs(arguments: &Arguments) -> Result<(Bundle, u64)> {
     let (inputs, problems) = paths::logs(&arguments.paths);
     if let Some(RejectedInput { name, reason }) = problems.first() {
         bail!("{name}: {reason}");
@@ -66,12 +92,5 @@ pub async fn run(arguments: Arguments) -> Result<()> {
     for warning in &warnings {
         eprintln!("watchfire: {}", formatting::visible(warning));
     }
-
-    let bytes = bundle.encode()?;
-    let path = arguments.output.display();
-    std::fs::write(&arguments.output, &bytes).with_context(|| path.to_string())?;
-    println!("trained on {events} events; wrote the bundle to {path} ({} bytes)", bytes.len());
-    crate::commands::models::show(&pipeline::recorder::describe(&bundle));
-    println!("next: watchfire detect --model {path} PATH");
-    Ok(())
+    Ok((bundle, events))
 }

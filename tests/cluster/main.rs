@@ -55,6 +55,7 @@ mod parity;
 mod parsers;
 mod parties;
 mod policy;
+mod pretrained;
 mod priorities;
 mod refusals;
 mod regions;

@@ -17,7 +17,7 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
-const EXPLORER: &str = r"C:\Windows\explorer.exe";
+pub(crate) const EXPLORER: &str = r"C:\Windows\explorer.exe";
 const SCHEDULER: &str = r"C:\Windows\System32\svchost.exe -k netsvcs";
 const IMPLANT: &str = r"C:\Tools\sync.exe";
 const SECOND_IMPLANT: &str = r"C:\Tools\w.exe";
@@ -50,7 +50,7 @@ fn program(command: &str) -> String {
     if name.contains('\\') { name.to_owned() } else { format!(r"C:\Windows\System32\{name}") }
 }
 
-fn start(secs: i64, host: &str, parent: &str, command: &str) -> String {
+pub(crate) fn start(secs: i64, host: &str, parent: &str, command: &str) -> String {
     let mut event = record(secs, host, 1, command);
     event["CommandLine"] = json!(command);
     event["ParentProcessGuid"] = json!(guid(parent));
@@ -115,12 +115,12 @@ fn assert_tells_the_attack(story: &str) {
 }
 
 #[track_caller]
-fn only_incident(incidents: &Value) -> &Value {
+pub(crate) fn only_incident(incidents: &Value) -> &Value {
     let [incident] = items(incidents).collect::<Vec<_>>()[..] else { panic!("{incidents:#}") };
     incident
 }
 
-fn verdict(incident: &Value) -> [&Value; 4] {
+pub(crate) fn verdict(incident: &Value) -> [&Value; 4] {
     ["title", "severity", "count", "parties"].map(|key| &incident[key])
 }
 

@@ -10,6 +10,7 @@ use crate::support::queries::{findings, site_owner};
 use crate::support::scenarios::windows::{assert_verified, write};
 use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::{settle, settle_all, until, wait_for_model};
+use models::bundle::Bundle;
 use std::ops::Range;
 use tokio::time::Instant;
 
@@ -20,6 +21,11 @@ fn cluster_with_an_older_member_refuses_a_bundle_with_baselines() {
     for (hours, is_accepted) in [(0..30, false), (0..20, true)] {
         write(dir, "good.log", hours);
         output(dir, &["train", "good.log", "--output", "m"]);
+        // As an earlier release would have trained it.
+        let bundle = Bundle::decode(&std::fs::read(dir.join("m")).unwrap()).unwrap();
+        let earlier = bundle.with_pretrained(None).unwrap();
+        std::fs::write(dir.join("m"), earlier.encode().unwrap()).unwrap();
+
         let registered = run(dir, &["bundle", "register", "m", "--cluster", "operator.toml"]);
         let error = text(&registered.stderr);
         assert_eq!(registered.status.success(), is_accepted, "{error}");

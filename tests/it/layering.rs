@@ -23,7 +23,7 @@ const LAYERS: &[&[&str]] = &[
     &["incidents"],
     &["detection"],
     &["data-quality"],
-    &["learning", "entities", "host"],
+    &["learning", "entities", "pretrained", "host"],
     &["search"],
     &["store"],
     &["actors", "cluster"],
@@ -57,8 +57,9 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
 ];
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 24] = [
+const ENGINE: [&str; 25] = [
     "activities",
+    "pretrained",
     "built-in",
     "models",
     "features",
@@ -114,6 +115,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
             "enrichment",
             "fitting",
             "entities",
+            "pretrained",
             "flow-control",
             "parsers",
             "indicators",
@@ -138,6 +140,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
             "domain",
             "enrichment",
             "entities",
+            "pretrained",
             "parsers",
             "indicators",
             "learning",
@@ -218,7 +221,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("linfa-logistic", &["fitting"], "logistic regression"),
     ("linfa-reduction", &["fitting"], "PCA, with a fixed seed"),
     ("rand_xoshiro", &["fitting"], "the seeded generator that k-means takes"),
-    ("percent-encoding", &["parsers"], "logs that encode a request's URI once more"),
+    ("percent-encoding", &["parsers", "rules"], "the URIs of requests"),
     (
         "regex",
         &["search", "parsers", "response"],

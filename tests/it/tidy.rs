@@ -38,6 +38,7 @@ const STRING_EXEMPTIONS: &[(&str, &str, &str)] = &[
     ("tests/it/tidy.rs", "/root/", "the entries of this very list"),
     ("tests/it/tidy.rs", "/tmp/", "the entries of this very list"),
     ("engine/activities/src/programs.rs", "/tmp/", "the directories in which intruders put files"),
+    ("engine/pretrained/src/destinations/sighting.rs", "/tmp/", "the same directories"),
     ("engine/traffic/src/writers/auth_log.rs", "/home/", "a working directory in sudo's record"),
     ("engine/traffic/src/hosts/linux.rs", "/home/", "working directories in audit records"),
     ("engine/traffic/tests/golden/auth.log", "/home/", "a working directory in sudo's record"),
@@ -63,6 +64,7 @@ const HOST_CALLS: &[&str] = &[
 
 /// Other files that may access the host, with the reason.
 const HOST_EXEMPTIONS: &[(&str, &str)] = &[
+    ("actors/src/detection/requests.rs", "tokio's clock, which simulations pause"),
     ("actors/src/losses.rs", "tokio's clock, which simulations pause"),
     ("actors/src/mailbox.rs", "tokio's clock, which simulations pause"),
     ("engine/domain/build.rs", "reads the profile at build time"),

@@ -233,6 +233,9 @@ pub const fn fault_points(kind: DetectorKind) -> DetectorFaults {
         DetectorKind::WindowForest | DetectorKind::Pca | DetectorKind::Mixture => {
             ["windows.panic", "windows.error", "windows.stuck", "windows.nan"]
         }
+        DetectorKind::Destinations | DetectorKind::ProcessTrees => {
+            ["pretrained.panic", "pretrained.error", "pretrained.stuck", "pretrained.nan"]
+        }
     };
     DetectorFaults { panic, error, stuck, nan }
 }

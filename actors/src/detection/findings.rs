@@ -11,19 +11,20 @@
 use super::messages::DecidedPart;
 use super::models::{ADOPTION_DELAY, Learner, train};
 use super::observer::VerdictObserver;
+use super::pretrained::{PretrainedInboxes, PretrainedStage};
 use super::provider::ValueProvider;
 use super::recorder::{BatchReceipt, DetectionRecord, Recorder};
 use super::windows::{WindowDeps, WindowStage};
 use crate::losses::{Loss, Losses};
 use crate::mailbox::{Envelope, MessageGuard};
 use crate::observe::Observed;
-use crate::ports::Clock;
+use crate::ports::{self, Clock};
 use detection::exceptions::Exceptions;
 use detection::processor::{FinalizedBatch, ProcessorLosses, ShardVerdict, VerdictProcessor};
 use detection::tally::Tally;
 use domain::limits::FIRST_EXAMPLES;
 use domain::verdict::Absence;
-use domain::{Finding, FindingId, SourceNames, Timestamp, Verdict, VerdictSource};
+use domain::{Finding, FindingId, SiteId, SourceNames, Timestamp, Verdict, VerdictSource};
 use entities::MonitorStatus;
 use features::state::{StateEntry, StateKind};
 use learning::{TrainingConfig, TrainingPlan, TrainingSample};
@@ -133,6 +134,9 @@ pub struct FindingsActor {
     /// The trainer, or `None` if online learning is disabled.
     pub learner: Option<Learner>,
     pub windows: WindowDeps,
+    pub pretrained: PretrainedInboxes,
+    /// Whether the models of single events may report records without typed fields.
+    pub reports_generic_anomalies: bool,
     pub exceptions: Arc<dyn ValueProvider<Exceptions>>,
     pub recorder: Arc<dyn Recorder>,
     pub observer: Arc<dyn VerdictObserver>,
@@ -147,6 +151,7 @@ pub struct FindingsState {
     /// The losses of `processor` that have already been counted.
     counted: ProcessorLosses,
     windows: WindowStage,
+    pretrained: PretrainedStage,
     /// When the windows were last saved with a record.
     windows_saved: Duration,
     /// Requests for the windows' state, each with the first batch that it must not cover.
@@ -192,12 +197,13 @@ impl FindingsState {
             let mut entries = self.windows.monitor.take_changed();
             entries.extend(self.processor.aggregator.taints.take_changed(now));
             entries.extend(self.processor.take_changed_activities());
+            entries.extend(self.pretrained.take_changed());
             // The caller may have stopped waiting.
             let _gone = reply.send(entries);
         }
     }
 
-    /// Restores checkpointed state, and returns the number of activities that were unreadable.
+    /// Restores checkpointed state, and returns the number of entries that were unreadable.
     fn restore(&mut self, mut entries: Vec<StateEntry>, now: Timestamp) -> u64 {
         for taint in entries.extract_if(.., |entry| entry.kind == StateKind::Taint as u8) {
             self.processor.aggregator.taints.restore(&taint, now);
@@ -209,12 +215,19 @@ impl FindingsState {
             unreadable += u64::from(self.processor.restore_activity(entry).is_err());
         }
 
+        let is_pretrained =
+            |entry: &mut StateEntry| entry.kind().is_ok_and(StateKind::is_pretrained);
+        for entry in entries.extract_if(.., is_pretrained) {
+            unreadable += u64::from(self.pretrained.restore(&entry).is_err());
+        }
+
         self.windows.restore(&entries);
         unreadable
     }
 
     fn forget(&mut self, erasures: &erasure::Erasures) {
         self.windows.forget(erasures);
+        self.pretrained.forget(erasures);
         self.processor.activities.forget(|step| erasures.covers(step.texts(), step.time));
     }
 
@@ -227,9 +240,8 @@ impl FindingsState {
 
     /// Moves a settled batch's receipt, counts, examples and matches into the next record.
     fn add_to_record(&mut self, settled: &mut FinalizedBatch) {
-        let record = &mut self.record;
         let span = &settled.span;
-        record.receipts.push(BatchReceipt {
+        self.record.receipts.push(BatchReceipt {
             source: span.source,
             segment: span.segment,
             end_offset: span.end_offset,
@@ -238,6 +250,12 @@ impl FindingsState {
             folded: take(&mut settled.aggregated),
             verdicts: settled.verdicts,
         });
+        self.add_results(settled);
+    }
+
+    fn add_results(&mut self, settled: &mut FinalizedBatch) {
+        let record = &mut self.record;
+        let span = &settled.span;
         record.new.extend(take(&mut settled.new));
         record.matches.extend(take(&mut settled.stored_matches));
 
@@ -328,14 +346,30 @@ impl FindingsActor {
         Ok(())
     }
 
-    /// Passes a complete batch to the windows, the next record, the observer and the learner.
+    /// Passes a batch to the models that follow the events of a whole site.
+    async fn run_stages(
+        &self,
+        state: &mut FindingsState,
+        settled: &mut FinalizedBatch,
+    ) -> Result<(), ports::Error> {
+        let Some(batch) = settled.events.take() else { return Ok(()) };
+        if self.windows.config.requires_site && batch.site == SiteId::default() {
+            return Ok(());
+        }
+
+        let FindingsState { processor, pretrained, windows, .. } = state;
+        let wall = self.clock.wall();
+        pretrained.process(processor, &batch, settled, wall).await?;
+        windows.process(processor, &batch, settled, &mut pretrained.destinations, wall).await
+    }
+
+    /// Passes a complete batch to the models, the next record, the observer and the learner.
     async fn on_settled(
         &self,
         state: &mut FindingsState,
         mut settled: FinalizedBatch,
     ) -> Result<(), ActorProcessingErr> {
-        let windows = state.windows.process(&mut state.processor, &mut settled, self.clock.wall());
-        windows.await.map_err(|e| e.to_string())?;
+        self.run_stages(state, &mut settled).await.map_err(|e| e.to_string())?;
 
         let sequence = settled.sequence;
         state.next = sequence + 1;
@@ -446,6 +480,15 @@ impl FindingsActor {
             return Ok(());
         }
 
+        let mut rest = FinalizedBatch::empty(state.next);
+        state
+            .pretrained
+            .finish(&mut state.processor, &mut rest)
+            .await
+            .map_err(|e| e.to_string())?;
+        state.add_results(&mut rest);
+        self.observer.on_matches(&rest.observed_matches);
+
         let barrier = state.barriers.pop_last().map(|(_, barrier)| barrier).unwrap_or_default();
         self.write_record(state, &barrier, RecordKind::Last).await?;
         let Some((_, reply)) = state.finish.take() else { return Ok(()) };
@@ -481,6 +524,7 @@ impl Actor for FindingsActor {
         processor.limit_memory(self.windows.memory);
         processor.restore(self.resumed.clone());
         processor.selects_training_rows = self.learner.is_some();
+        processor.reports_generic_anomalies = self.reports_generic_anomalies;
         processor.wanted_matches.observed = self.observer.wanted_matches();
         processor.wanted_matches.stored = self.recorder.stores_matches();
 
@@ -488,6 +532,7 @@ impl Actor for FindingsActor {
             processor,
             counted: ProcessorLosses::default(),
             windows: WindowStage::new(self.windows.clone()),
+            pretrained: PretrainedStage::new(self.windows.clone(), self.pretrained.clone()),
             windows_saved: self.clock.now(),
             captures: VecDeque::new(),
             sample: TrainingSample::default(),

@@ -5,7 +5,7 @@
 //! dispatcher ─credits─> features ──> ensemble ⇄ detector[kind] (one abandonable thread each)
 //!                                       └──> findings (re-sequenced) ──> store, outputs, learning
 //!                                               ⇅
-//!                                            window voters
+//!                              window voters, destinations, process trees
 //! ```
 //!
 //! The decision logic is in the `detection` and `flow-control` crates. This module only passes
@@ -18,8 +18,10 @@ pub mod findings;
 pub mod messages;
 pub mod models;
 pub mod observer;
+pub mod pretrained;
 pub mod provider;
 pub mod recorder;
+pub mod requests;
 pub mod windows;
 
 pub use messages::{

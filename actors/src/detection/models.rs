@@ -15,6 +15,7 @@ use entities::ReleasedWindows;
 use learning::TrainingConfig;
 use models::block::Block;
 use models::bundle::Bundle;
+use pretrained::LabelledInputs;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tokio::sync::watch;
@@ -23,6 +24,27 @@ use tokio::sync::watch;
 pub trait BundleStore: Send + Sync {
     /// Stores `bundle`, which is durable once the future resolves.
     fn save(&self, bundle: Arc<Bundle>) -> BoxFuture<'_, Result<(), ports::Error>>;
+}
+
+/// Stores the models behind alerts before the alerts themselves, so that they can be verified.
+pub(super) struct AlertBundles {
+    store: Option<Arc<dyn BundleStore>>,
+    /// The ID of the bundle that was last stored, or 0 before the first.
+    stored: u64,
+}
+
+impl AlertBundles {
+    pub fn new(store: Option<Arc<dyn BundleStore>>) -> Self {
+        Self { store, stored: 0 }
+    }
+
+    pub async fn store(&mut self, bundle: &Arc<Bundle>) -> Result<(), ports::Error> {
+        if let Some(store) = self.store.as_ref().filter(|_| self.stored != bundle.id()) {
+            store.save(Arc::clone(bundle)).await?;
+            self.stored = bundle.id();
+        }
+        Ok(())
+    }
 }
 
 /// The number of batches between the start of a training run and the adoption of its bundle.
@@ -44,6 +66,8 @@ struct HostState {
     labeled: Option<(u64, Arc<Bundle>)>,
     /// The windows that analysts labelled as benign.
     released: Arc<ReleasedWindows>,
+    /// The labels of the pretrained models' findings.
+    labelled_inputs: Arc<LabelledInputs>,
     /// The batch from which the bundle in training is used. It is set from the announcement until
     /// the bundle is adopted or its training fails.
     due: Option<u64>,
@@ -136,10 +160,18 @@ impl ModelHost {
         Arc::clone(&self.state.borrow().released)
     }
 
-    /// Adds the windows with a benign label to the baselines, from the next batch on.
-    pub fn release_windows<'a>(&self, labels: impl IntoIterator<Item = &'a Label>) {
-        let released = Arc::new(ReleasedWindows::from_labels(labels));
-        self.state.send_modify(|state| state.released = released);
+    pub fn labelled_inputs(&self) -> Arc<LabelledInputs> {
+        Arc::clone(&self.state.borrow().labelled_inputs)
+    }
+
+    /// Passes all labels to the window models and the pretrained models, from the next batch on.
+    pub fn set_labels<'a>(&self, labels: impl Iterator<Item = &'a Label> + Clone) {
+        let released = Arc::new(ReleasedWindows::from_labels(labels.clone()));
+        let labelled_inputs = Arc::new(LabelledInputs::new(labels));
+        self.state.send_modify(|state| {
+            state.released = released;
+            state.labelled_inputs = labelled_inputs;
+        });
     }
 
     /// Returns the bundle that would be active if none were assigned.
@@ -323,5 +355,23 @@ mod tests {
         assert!(
             host.is_ready(3 + ADOPTION_DELAY, 9_000) && !host.is_ready(4 + ADOPTION_DELAY, 9_000)
         );
+    }
+
+    struct FullDisk;
+
+    impl BundleStore for FullDisk {
+        fn save(&self, _: Arc<Bundle>) -> BoxFuture<'_, Result<(), ports::Error>> {
+            Box::pin(async { Err(ports::Error::Storage("the disk is full".into())) })
+        }
+    }
+
+    #[tokio::test]
+    async fn models_do_not_count_as_stored_after_a_failed_save() {
+        let mut bundles = AlertBundles::new(Some(Arc::new(FullDisk)));
+        let bundle = Arc::new(Bundle::new(1, 1, "nothing", Default::default()).unwrap());
+
+        for attempt in 1..=2 {
+            assert!(bundles.store(&bundle).await.is_err(), "attempt {attempt}");
+        }
     }
 }

@@ -7,35 +7,26 @@
 //! The *monitor* holds the windows and baselines, picks the candidates and judges their scores.
 //! This module only connects it to the voters, the models and the findings.
 
-use super::models::{BundleStore, ModelHost};
+use super::models::{AlertBundles, BundleStore, ModelHost};
 use super::provider::ValueProvider;
+use super::requests::{DetectorClient, ScoreRequest};
 use crate::behavior::{Behavior, Context, Handled};
 use crate::losses::{Loss, Losses};
 use crate::mailbox::Inbox;
 use crate::ports::{Buggify, Error};
 use detection::processor::{FinalizedBatch, VerdictProcessor};
 use domain::verdict::Absence;
-use domain::{DetectorKind, MemoryBudget, SiteId, Timestamp};
+use domain::{DetectorKind, EventBatch, MemoryBudget, Timestamp};
 use entities::models::Score;
-use entities::{Candidate, IncidentBudget, Monitor, MonitorStatus, Snapshot};
+use entities::{Candidate, Destination, IncidentBudget, Monitor, MonitorStatus, Snapshot};
 use features::state::StateEntry;
-use models::bundle::Bundle;
 use models::detector::RowScore;
+use pretrained::destinations::Destinations;
 use std::collections::BTreeSet;
-use std::pin::pin;
 use std::sync::Arc;
-use std::time::Duration;
-use tokio::sync::oneshot::{self, error::TryRecvError};
-use tokio::time::sleep;
-
-/// The longest wait for the voters. One that misses it is skipped until it has answered.
-const VOTE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A request to score windows, with one score per candidate in the reply.
-pub struct ScoreWindows {
-    candidates: Arc<[Candidate]>,
-    reply: oneshot::Sender<Vec<RowScore>>,
-}
+pub type ScoreWindows = ScoreRequest<Arc<[Candidate]>, Vec<RowScore>>;
 
 /// One voter's scores, in the order of the candidates.
 type Votes = Result<Vec<RowScore>, Absence>;
@@ -67,7 +58,7 @@ impl Behavior for WindowVoter {
     fn start(&mut self, _: &mut Context<ScoreWindows>) {}
 
     async fn handle(&mut self, request: ScoreWindows, _: &mut Context<ScoreWindows>) -> Handled {
-        let ScoreWindows { candidates, reply } = request;
+        let ScoreRequest { inputs: candidates, reply } = request;
         let error = super::detector::fault_points(self.kind).error;
         // `buggify` lets simulations make a voter fail at this point.
         if self.buggify.fires(error) {
@@ -87,7 +78,7 @@ impl Behavior for WindowVoter {
     }
 }
 
-/// The settings of entity-window detection.
+/// The settings of the window models, which the pretrained models share.
 #[derive(Clone, Default)]
 pub struct WindowConfig {
     pub budget: IncidentBudget,
@@ -120,10 +111,8 @@ pub(super) struct WindowStage {
     counted: MonitorStatus,
     /// The window part of the active bundle.
     snapshot: Option<Arc<[u8]>>,
-    /// The unanswered request of each voter that timed out.
-    overdue: [Option<oneshot::Receiver<Vec<RowScore>>>; 3],
-    /// The ID of the bundle that was last stored, or 0 before the first.
-    stored: u64,
+    voters: [DetectorClient<Arc<[Candidate]>, Vec<RowScore>>; 3],
+    bundles: AlertBundles,
 }
 
 impl WindowStage {
@@ -133,12 +122,12 @@ impl WindowStage {
 
         let resumed = deps.config.resumed.clone();
         let mut stage = Self {
+            voters: deps.voters.clone().map(DetectorClient::new),
+            bundles: AlertBundles::new(deps.config.store.clone()),
             deps,
             monitor,
             counted: MonitorStatus::default(),
             snapshot: None,
-            overdue: Default::default(),
-            stored: 0,
         };
         stage.restore(resumed.as_deref().unwrap_or_default());
         stage
@@ -163,27 +152,32 @@ impl WindowStage {
     pub(super) async fn process(
         &mut self,
         processor: &mut VerdictProcessor,
+        batch: &EventBatch,
         finalized: &mut FinalizedBatch,
+        destinations: &mut Destinations,
         wall: Timestamp,
     ) -> Result<(), Error> {
-        let Some(batch) = finalized.events.take() else { return Ok(()) };
-        if self.deps.config.requires_site && batch.site == SiteId::default() {
-            return Ok(());
-        }
-
         self.follow_models();
-        let candidates = self.monitor.observe(&batch, finalized.span.rows.clone(), wall);
+        let candidates = self.monitor.observe(batch, finalized.span.rows.clone(), wall);
         if !candidates.is_empty() {
             let candidates: Arc<[Candidate]> = candidates.into();
             let results = self.collect_votes(&candidates).await;
             for (index, candidate) in candidates.iter().enumerate() {
                 let scores = results.each_ref().map(|votes| score_at(votes, index));
-                if let Some(alert) = self.monitor.decide(&batch, candidate, scores) {
-                    self.store_models(&candidate.models.bundle).await?;
-                    processor.add_window_alert(&batch, alert, finalized);
-                } else if let Some(signal) = self.monitor.weak_signal(&batch, candidate, scores) {
+                let row = Some(candidate.event);
+                let event = &batch.events[candidate.event as usize];
+                let is_suspicious = destinations.is_suspicious(batch.site, event);
+                let destination =
+                    if is_suspicious { Destination::Suspicious } else { Destination::Ordinary };
+
+                if let Some(alert) = self.monitor.decide(batch, candidate, scores, destination) {
+                    self.bundles.store(&candidate.models.bundle).await?;
+                    processor.add_alert(batch, row, alert, finalized);
+                } else if let Some(signal) =
+                    self.monitor.weak_signal(batch, candidate, scores, destination)
+                {
                     // The scores fell just short of the threshold for an alert.
-                    processor.add_weak_signal(&batch, candidate.event, signal, finalized);
+                    processor.add_weak_signal(batch, candidate.event, row, signal, finalized);
                 }
             }
         }
@@ -210,61 +204,24 @@ impl WindowStage {
         self.monitor.set_snapshot(snapshot);
     }
 
-    /// Sends the candidates to a voter, unless it has yet to answer a request that timed out.
-    fn request_votes(
-        &mut self,
-        voter: usize,
-        candidates: &Arc<[Candidate]>,
-    ) -> Result<oneshot::Receiver<Vec<RowScore>>, Absence> {
-        if let Some(overdue) = &mut self.overdue[voter]
-            && overdue.try_recv() == Err(TryRecvError::Empty)
-        {
-            return Err(Absence::Late);
-        }
-        self.overdue[voter] = None;
-
-        let (reply, response) = oneshot::channel();
-        let request = ScoreWindows { candidates: Arc::clone(candidates), reply };
-        self.deps.voters[voter].send(request).map_err(|_| Absence::Down)?;
-        Ok(response)
-    }
-
-    /// Asks all enabled voters at once, and waits for them until a common deadline.
+    /// Asks all enabled voters at once, and then waits for each.
     async fn collect_votes(&mut self, candidates: &Arc<[Candidate]>) -> [Votes; 3] {
         let disabled = self.deps.disabled.current();
-        let mut deadline = pin!(sleep(VOTE_TIMEOUT));
         let requests: [_; 3] = std::array::from_fn(|index| {
             if disabled.contains(&DetectorKind::PER_WINDOW[index]) {
                 return Err(Absence::Disabled);
             }
-            self.request_votes(index, candidates)
+            self.voters[index].send(Arc::clone(candidates))
         });
 
-        // A voter stays `Late` unless its result arrives before the deadline.
         let mut results = [const { Err(Absence::Late) }; 3];
         for (index, request) in requests.into_iter().enumerate() {
-            match request {
-                Err(absence) => results[index] = Err(absence),
-                Ok(mut response) => tokio::select! {
-                    biased;
-                    scores = &mut response => results[index] = scores.map_err(|_| Absence::Failed),
-                    () = &mut deadline => self.overdue[index] = Some(response),
-                },
-            }
+            results[index] = match request {
+                Ok(sent) => self.voters[index].receive(sent).await,
+                Err(absence) => Err(absence),
+            };
         }
         results
-    }
-
-    /// Stores an alert's models before the alert itself, so that it can always be verified.
-    async fn store_models(&mut self, bundle: &Arc<Bundle>) -> Result<(), Error> {
-        let Some(store) = &self.deps.config.store else { return Ok(()) };
-        if self.stored == bundle.id() {
-            return Ok(());
-        }
-
-        store.save(Arc::clone(bundle)).await?;
-        self.stored = bundle.id();
-        Ok(())
     }
 
     /// Adds the growth of the monitor's counters since the last call to the node's loss counters.
@@ -276,37 +233,5 @@ impl WindowStage {
         losses.record(Loss::WindowEventSkipped, now.skipped.saturating_sub(before.skipped));
         losses.record(Loss::WindowUnscored, now.undecided - before.undecided);
         losses.record(Loss::EntityStateEvicted, now.dropped - before.dropped);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::detection::provider::FixedValue;
-    use crate::ports::BoxFuture;
-
-    struct FullDisk;
-
-    impl BundleStore for FullDisk {
-        fn save(&self, _: Arc<Bundle>) -> BoxFuture<'_, Result<(), Error>> {
-            Box::pin(async { Err(Error::Storage("the disk is full".into())) })
-        }
-    }
-
-    #[tokio::test]
-    async fn models_do_not_count_as_stored_after_a_failed_save() {
-        let mut stage = WindowStage::new(WindowDeps {
-            config: WindowConfig { store: Some(Arc::new(FullDisk)), ..WindowConfig::default() },
-            voters: Default::default(),
-            models: ModelHost::new(None),
-            disabled: Arc::new(FixedValue(Arc::new(BTreeSet::new()))),
-            losses: Losses::default(),
-            memory: MemoryBudget::default(),
-        });
-        let bundle = Arc::new(Bundle::new(1, 1, "nothing", Default::default()).unwrap());
-
-        for attempt in 1..=2 {
-            assert!(stage.store_models(&bundle).await.is_err(), "attempt {attempt}");
-        }
     }
 }

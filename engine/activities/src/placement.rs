@@ -33,9 +33,15 @@ pub struct Placement {
     /// The start of the event's parent, rebuilt from this event because the log lacks it. No rule
     /// has seen that process yet.
     pub unlogged_parent: Option<Event>,
+    /// The activity that has become part of this one, because its events arrived before this start.
+    pub merged: Option<ActivityId>,
 }
 
 impl Placement {
+    pub const fn trace(&self) -> &Trace {
+        &self.trace
+    }
+
     /// Returns whether the event's activity was confirmed before this event.
     pub const fn is_confirmed(&self) -> bool {
         self.trace.is_confirmed
@@ -64,8 +70,15 @@ impl Activities {
         let record = Record::read(event, severity >= Severity::Low)?;
         self.make_room();
 
-        let mut placer =
-            Placer { table: self, site, event, record: &record, severity, unlogged_parent: None };
+        let mut placer = Placer {
+            table: self,
+            site,
+            event,
+            record: &record,
+            severity,
+            unlogged_parent: None,
+            merged: None,
+        };
         let mut trace = match &record.operation {
             Operation::Start(start) => placer.place_start(start),
             Operation::Logon { origin, caller } => placer.place_logon(*origin, *caller),
@@ -75,14 +88,14 @@ impl Activities {
         placer.follow_effects(&trace, hits);
         trace.is_confirmed = placer.is_confirmed(trace.activity);
 
-        let unlogged_parent = placer.unlogged_parent;
+        let Placer { unlogged_parent, merged, .. } = placer;
         if let (Some(_), Operation::Start(start)) = (&unlogged_parent, &record.operation) {
             let program = start.parent.map_or("", |parent| parent.program);
             trace.unlogged_parent = Some(readable_command(program, start.parent_command));
         }
         let step = step_id(event, &record, &trace.action);
         let is_change = matches!(record.operation, Operation::Change);
-        Some(Placement { site, trace, step, is_change, unlogged_parent })
+        Some(Placement { site, trace, step, is_change, unlogged_parent, merged })
     }
 }
 
@@ -94,6 +107,7 @@ struct Placer<'a, 'e> {
     /// The level of the most severe rule that matched.
     severity: Severity,
     unlogged_parent: Option<Event>,
+    merged: Option<ActivityId>,
 }
 
 fn program_hash(program: &str) -> u32 {
@@ -314,6 +328,7 @@ impl Placer<'_, '_> {
         let cause = match (inherited.filter(|_| !is_launcher), known) {
             (Some(cause), Some(node)) => {
                 self.table.merge(self.site, node.activity, cause.activity);
+                self.merged = Some(node.activity).filter(|id| *id != cause.activity);
                 cause
             }
             (Some(cause), None) => cause,

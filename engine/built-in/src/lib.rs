@@ -1,4 +1,4 @@
-//! The engine's access to the built-in rules and parsers: the files of `content/`.
+//! The engine's access to the built-in rules, parsers and weights: the files of `content/`.
 //!
 //! The engine does not embed them, because each edit would then compile most of the workspace.
 //! Instead, a program passes them to [`install`] when it starts. They never change afterwards, so
@@ -22,6 +22,7 @@ struct Content {
     chains: &'static str,
     previous_titles: &'static str,
     recommendations: &'static str,
+    process_weights: &'static str,
 }
 
 impl Content {
@@ -34,6 +35,7 @@ impl Content {
             match path.split_once('/').unwrap_or(("", path)) {
                 ("", "chains.yml") => content.chains = text,
                 ("", "recommendations.txt") => content.recommendations = text,
+                ("models", "processes.txt") => content.process_weights = text,
                 ("rules", "previous_titles.txt") => content.previous_titles = text,
                 ("rules", name) if name.ends_with(CASES_SUFFIX) => {
                     content.rule_cases.push((name, text));
@@ -90,6 +92,11 @@ pub fn previous_titles() -> &'static str {
 /// Returns the recommended response steps for all techniques.
 pub fn recommendations() -> &'static str {
     installed().recommendations
+}
+
+/// Returns the weights of the model of process starts.
+pub fn process_weights() -> &'static str {
+    installed().process_weights
 }
 
 #[cfg(test)]

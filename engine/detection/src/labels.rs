@@ -53,7 +53,7 @@ pub fn apply_labels(bundle: &Bundle, labels: &[Label]) -> Result<Option<Bundle>,
 
     let rebuild = |classes| {
         Bundle::new(bundle.version, bundle.seed, &*bundle.created_from, classes)?
-            .with_windows(bundle.windows.clone())
+            .with_parts_of(bundle)
     };
     let absorbed = rebuild(classes.clone())?;
     if absorbed.hash == bundle.hash {
@@ -85,7 +85,7 @@ fn labelled_examples<'a>(
 ) -> Vec<&'a Example> {
     let labels = labels.iter().filter(|label| label.classification == classification);
     let examples =
-        labels.flat_map(|label| &label.examples).filter(|example| example.class == class);
+        labels.flat_map(|label| &label.examples).filter(|example| example.has_inputs_of(class));
     examples.filter(|example| replay_block(bundle, class, &example.replay).is_ok()).collect()
 }
 

@@ -9,12 +9,14 @@
 //! suppression, and an *example* a flagged event that is stored with its finding. The *digest*
 //! lists unusual events of devices that the models were not trained on.
 
+mod alerts;
 mod causes;
+mod generic;
 mod timeline;
-mod windows;
 
+pub use alerts::ModelAlert;
+pub use causes::PlacedStart;
 pub use timeline::{MatchSelection, WantedMatches};
-pub use windows::WindowAlert;
 
 use crate::aggregation::{AggregateOutcome, AggregationLosses, FindingAggregator, classify};
 use crate::ensemble::{REPEAT_LIMIT, finalize_verdict, min_rule_severity, thresholds};
@@ -30,7 +32,8 @@ use domain::exception::{ExceptionId, SuppressionCounts};
 use domain::timeline::Match;
 use domain::{
     BatchSpan, CounterKind, EntityId, Event, EventBatch, EventClass, Example, Finding,
-    FindingClass, FindingId, Severity, SiteId, SourceNames, Timestamp, Verdict, VerdictSource,
+    FindingClass, FindingId, Severity, SiteId, SourceId, SourceNames, Timestamp, Verdict,
+    VerdictSource,
 };
 use features::FeatureBatch;
 use features::first_seen::facts::VisitFacts;
@@ -84,6 +87,8 @@ pub struct FinalizedBatch {
     pub observed_matches: Vec<Match>,
     /// The rows that are eligible for training, in event order, as `(features, index)`.
     pub training_rows: Vec<(Arc<FeatureBatch>, u32)>,
+    /// The process starts that the model of process trees is to score, in event order.
+    pub starts: Vec<PlacedStart>,
     /// Counts per event-time hour, for forecasting.
     pub hours: BTreeMap<(i64, CounterKind), u64>,
     /// Suppression counts per exception.
@@ -91,6 +96,12 @@ pub struct FinalizedBatch {
 }
 
 impl FinalizedBatch {
+    /// Returns a batch without events, for the alerts that remain when the input has ended.
+    pub fn empty(sequence: u64) -> Self {
+        let span = BatchSpan { source: SourceId::default(), segment: 0, end_offset: 0, rows: 0..0 };
+        Self::new(sequence, span, None)
+    }
+
     fn new(sequence: u64, span: BatchSpan, events: Option<Arc<EventBatch>>) -> Self {
         Self {
             sequence,
@@ -106,6 +117,7 @@ impl FinalizedBatch {
             stored_matches: Vec::new(),
             observed_matches: Vec::new(),
             training_rows: Vec::new(),
+            starts: Vec::new(),
             hours: BTreeMap::new(),
             hidden: BTreeMap::new(),
         }
@@ -174,6 +186,8 @@ pub struct VerdictProcessor {
     pub exceptions: Arc<Exceptions>,
     /// Whether to fill [`FinalizedBatch::training_rows`].
     pub selects_training_rows: bool,
+    /// Whether the models of single events may report records without typed fields.
+    pub reports_generic_anomalies: bool,
     pub wanted_matches: WantedMatches,
     /// The evidence in each open finding's examples, against which new evidence is recognized.
     examples: BTreeMap<FindingId, ExampleCoverage>,
@@ -205,6 +219,7 @@ impl VerdictProcessor {
             tally: Tally::default(),
             exceptions: Arc::default(),
             selects_training_rows: true,
+            reports_generic_anomalies: false,
             wanted_matches: WantedMatches::default(),
             examples: BTreeMap::new(),
             losses: ProcessorLosses::default(),
@@ -301,6 +316,7 @@ impl VerdictProcessor {
         }
 
         for (row, scored) in &mut batch.items {
+            self.clear_generic_anomaly(*row, scored);
             self.correlate(*row, scored);
             let placement = self.place(*row, scored);
             self.finalize_row(*row, scored, placement, &mut finalized);
@@ -376,7 +392,11 @@ impl VerdictProcessor {
             finalized.flagged.push(row_in_batch);
             let membership = self.aggregate(features, *position, reported, adds_facts, finalized);
             let finding = membership.map(|membership| membership.finding);
+            let merged = placement.as_ref().and_then(|placement| placement.merged);
             let trace = self.add_evidence(finding, event, placement, weighed.as_ref());
+            if let Some(trace) = &trace {
+                finalized.note_start(event, row, trace, merged);
+            }
             self.note_match(features, reported, membership, trace, finalized);
             return;
         }
@@ -385,6 +405,7 @@ impl VerdictProcessor {
             self.note_match(features, reported, None, None, finalized);
         }
         if let Some(placement) = placement {
+            finalized.note_start(event, row, placement.trace(), placement.merged);
             self.add_plain_step(placement, &features.batch, row);
         }
     }

@@ -119,6 +119,15 @@ pub struct BatchSpan {
     pub rows: Range<u32>,
 }
 
+/// Returns the time by which a batch of these events is merged with those of other sources.
+///
+/// This is the earliest end time of an event, capped at the latest start time. A long connection
+/// may be logged at its start or at its end, and the neighboring events show which.
+pub fn merge_time(events: &[Event]) -> Option<Timestamp> {
+    let earliest_end = events.iter().map(Event::end_time).min()?;
+    events.iter().map(|event| event.time).max().map(|latest| latest.min(earliest_end))
+}
+
 impl EventBatch {
     /// Appends the events of `next`.
     pub fn join(&mut self, mut next: Self) {
@@ -157,12 +166,8 @@ impl EventBatch {
     }
 
     /// Returns the time by which this batch is merged with those of other sources.
-    ///
-    /// This is the earliest end time of an event, capped at the latest start time. A long
-    /// connection may be logged at its start or at its end, and the neighboring events show which.
     pub fn merge_time(&self) -> Option<Timestamp> {
-        let earliest_end = self.events.iter().map(Event::end_time).min()?;
-        self.latest().map(|latest| latest.min(earliest_end))
+        merge_time(&self.events)
     }
 
     /// See [`Event::mark_untrusted`].

@@ -11,6 +11,10 @@ use std::collections::BTreeMap;
 /// room is for events that show a new rule or a higher severity.
 const MAX_NOTABLE_EXAMPLES: usize = 32;
 
+/// The same for the alerts of a pretrained model, whose commands or destinations are all that an
+/// analyst has to go by.
+const MAX_PRETRAINED_EXAMPLES: usize = MAX_FINDING_EXAMPLES - MAX_FINDING_RULES;
+
 /// The rules and severities that the examples of one finding cover so far.
 #[derive(Clone, Debug, Default)]
 pub struct ExampleCoverage {
@@ -71,7 +75,11 @@ impl ExampleCoverage {
     /// Like [`Self::select`], for a *notable* event: one that adds facts to its finding, and so is
     /// worth keeping even if its rules are covered.
     pub fn select_notable(&mut self, verdict: &Verdict) -> Selection {
-        if self.examples >= MAX_NOTABLE_EXAMPLES {
+        let limit = match verdict.pretrained_detector() {
+            Some(_) => MAX_PRETRAINED_EXAMPLES,
+            None => MAX_NOTABLE_EXAMPLES,
+        };
+        if self.examples >= limit {
             return self.select(verdict);
         }
         self.add(verdict);

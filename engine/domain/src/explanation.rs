@@ -124,6 +124,11 @@ impl<'de> Deserialize<'de> for Example {
 }
 
 impl Example {
+    /// Returns whether the replay is for the models of `class`, and not for a pretrained model.
+    pub fn has_inputs_of(&self, class: EventClass) -> bool {
+        self.class == class && self.verdict.pretrained_detector().is_none()
+    }
+
     /// Returns the contributions, unless only rules flagged the event.
     pub fn relevant_contributions(&self) -> &[Contribution] {
         if self.verdict.is_supported_by_models() { &self.contributions } else { &[] }

@@ -193,8 +193,8 @@ impl FindingClass {
         if is_denial_of_service(technique) { "Denial of Service" } else { self.title() }
     }
 
-    /// Returns the name of a finding that only the window detectors made. They see that activity
-    /// is unusual, and can only suggest its purpose.
+    /// Returns the name of a finding that only the models made. They see that activity is
+    /// unusual, and can only suggest its purpose.
     pub const fn hypothesis(self) -> &'static str {
         match self {
             Self::Scan => "Possible network scan",
@@ -206,6 +206,7 @@ impl FindingClass {
             Self::LateralMovement => "Possible lateral movement",
             Self::InsiderMisuse => "Possible account misuse",
             Self::Collection => "Possible data collection",
+            Self::Execution => "Possible attacker's commands",
             _ => "Unusual volume of activity",
         }
     }
@@ -404,9 +405,9 @@ impl Finding {
         DetectorKind::PER_WINDOW.iter().any(|kind| self.voters.contains_key(kind))
     }
 
-    /// Returns whether the window detectors made this finding without a rule.
+    /// Returns whether a model suggested this finding's class, and no rule did.
     pub fn is_hypothesis(&self) -> bool {
-        self.rules.counts.is_empty() && self.has_window_votes()
+        self.rules.counts.is_empty() && self.voters.keys().any(|kind| kind.suggests_class())
     }
 
     /// Returns whether this is a flood of a network or host.

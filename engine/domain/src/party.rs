@@ -12,7 +12,7 @@ pub enum Role {
     Victim,
     /// An account or key that the attacker has used.
     Compromised,
-    /// A host or account whose own activity is unusual, but only of low severity.
+    /// A host, account or server that only a model or a finding of low severity suspects.
     Suspect,
     /// A host or account that was attacked without a sign of success.
     Target,

@@ -31,6 +31,10 @@ pub enum DetectorKind {
     Pca,
     /// Gaussian mixture over such windows.
     Mixture,
+    /// The traits of the rare addresses that a host connects to.
+    Destinations,
+    /// Logistic regression over the commands of a process tree.
+    ProcessTrees,
 }
 
 impl DetectorKind {
@@ -41,7 +45,10 @@ impl DetectorKind {
     /// The detectors that score the windows of hosts and accounts.
     pub const PER_WINDOW: [Self; 3] = [Self::WindowForest, Self::Pca, Self::Mixture];
 
-    pub const ALL: [Self; 9] = [
+    /// The detectors that start with knowledge of attacks. Each decides alone.
+    pub const PRETRAINED: [Self; 2] = [Self::Destinations, Self::ProcessTrees];
+
+    pub const ALL: [Self; 11] = [
         Self::Forest,
         Self::Sequence,
         Self::Bayes,
@@ -51,6 +58,8 @@ impl DetectorKind {
         Self::WindowForest,
         Self::Pca,
         Self::Mixture,
+        Self::Destinations,
+        Self::ProcessTrees,
     ];
 
     /// Returns the stable short name.
@@ -65,7 +74,18 @@ impl DetectorKind {
             Self::WindowForest => "window_forest",
             Self::Pca => "pca",
             Self::Mixture => "mixture",
+            Self::Destinations => "destinations",
+            Self::ProcessTrees => "process_trees",
         }
+    }
+
+    pub const fn is_pretrained(self) -> bool {
+        matches!(self, Self::Destinations | Self::ProcessTrees)
+    }
+
+    /// Returns whether the detector names a kind of attack, which it can only suspect.
+    pub fn suggests_class(self) -> bool {
+        self.is_pretrained() || Self::PER_WINDOW.contains(&self)
     }
 }
 
@@ -180,6 +200,13 @@ pub struct Verdict {
 }
 
 impl Verdict {
+    /// Returns the pretrained detector whose alert this is. Its vote is the first, and the other
+    /// two are abstentions.
+    pub fn pretrained_detector(&self) -> Option<DetectorKind> {
+        let [first, ..] = self.votes;
+        first.detector.is_pretrained().then_some(first.detector)
+    }
+
     /// Returns whether the votes are evidence for this verdict. They are not if only rules flagged
     /// the event.
     pub fn is_supported_by_models(&self) -> bool {
@@ -191,7 +218,8 @@ impl Verdict {
     /// which say why the models could not confirm it.
     pub fn relevant_votes(&self) -> impl Iterator<Item = &Vote> {
         let is_supported = self.is_supported_by_models();
-        self.votes
+        let voters = if self.pretrained_detector().is_some() { 1 } else { self.votes.len() };
+        self.votes[..voters]
             .iter()
             .filter(move |vote| is_supported || matches!(vote.ballot, Ballot::Missing(_)))
     }

@@ -22,6 +22,9 @@ use std::net::Ipv4Addr;
 /// SSH, Windows RPC, SMB, RDP, VNC and WinRM.
 const ADMIN_PORTS: [u16; 7] = [22, 135, 445, 3_389, 5_900, 5_985, 5_986];
 
+/// DNS, NTP and DNS over TLS. Hosts call these services all day, and change their servers.
+const HOUSEKEEPING_PORTS: [u16; 3] = [53, 123, 853];
+
 /// The rare destinations that are tracked at once. The least active one makes room for another.
 const MAX_ADDRESSES: usize = 5;
 const MAX_DOMAINS: usize = 2;
@@ -314,7 +317,9 @@ impl Update<'_> {
         let received = megabytes(flow.received());
         if !is_internal {
             self.add(host::SENT_MB, sent);
-            self.call(Key::Address.hash(target.host.hash64()), sent);
+            if !target.port.is_some_and(|port| HOUSEKEEPING_PORTS.contains(&port)) {
+                self.call(Key::Address.hash(target.host.hash64()), sent);
+            }
         } else if !flow.state.is_failed() && sent + received > 0.0 {
             // An internal service counts as used only if data was exchanged with it.
             let age = self.count_new(host::NEW_SERVICES, Key::Service, service(target));

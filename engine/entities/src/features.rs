@@ -73,6 +73,11 @@ pub(crate) mod host {
 
     /// The features that count what external sources do to the host.
     pub const INBOUND: std::ops::RangeInclusive<usize> = INBOUND_SOURCES..=INBOUND_FAILED_LOGONS;
+
+    /// Returns whether a feature counts the connections that the host starts.
+    pub const fn counts_connections(feature: usize) -> bool {
+        matches!(feature, CONNECTIONS..=SENT_MB | RARE_MB..RARE_NAMES)
+    }
 }
 
 const HOST: [Feature; 20] = [

@@ -27,7 +27,7 @@ mod table;
 mod time;
 
 pub use models::{IncidentBudget, Models};
-pub use monitor::{Candidate, Monitor, MonitorStatus, ReleasedWindows};
+pub use monitor::{Candidate, Destination, Monitor, MonitorStatus, ReleasedWindows};
 pub use snapshot::Snapshot;
 
 /// Invalid stored models or state.

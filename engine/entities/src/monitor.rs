@@ -12,16 +12,16 @@ use crate::Error;
 use crate::explain;
 use crate::models::{IncidentBudget, Score};
 use crate::profile::Profile;
-use crate::row::{Row, length};
+use crate::row::{Column, Row, length};
 use crate::site::{Pass, Site, Window};
 use crate::snapshot::{BundledModels, Snapshot};
 use crate::time::step;
-use detection::processor::WindowAlert;
+use detection::processor::ModelAlert;
 use domain::filing::WeakSignal;
 use domain::verdict::Absence;
 use domain::{
-    Body, Classification, EntityId, EventBatch, EventClass, Label, MemoryBudget, SiteId, Timestamp,
-    codec,
+    Body, Classification, EntityId, EventBatch, EventClass, FindingClass, Label, MemoryBudget,
+    Severity, SiteId, Timestamp, codec,
 };
 use features::state::{StateEntry, StateKind};
 use serde::{Deserialize, Serialize};
@@ -51,6 +51,24 @@ pub struct Candidate {
 impl Candidate {
     pub const fn row(&self) -> &Row {
         &self.window.row
+    }
+}
+
+/// The judgment of another model on the server that an event's host has connected to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Destination {
+    Ordinary,
+    Suspicious,
+}
+
+impl Destination {
+    /// Returns the attack that an excess in `column` suggests. Any new program calls its servers
+    /// regularly, so that alone is only a change.
+    fn class_of(self, column: &Column) -> FindingClass {
+        match (column.feature.class, self) {
+            (FindingClass::CommandAndControl, Self::Ordinary) => FindingClass::Anomaly,
+            (class, _) => class,
+        }
     }
 }
 
@@ -185,13 +203,15 @@ impl Monitor {
     }
 
     /// Returns an alert if two of the `scores` flag the candidate, which came from `batch`.
+    /// `destination` is the judgment on the server of the candidate's event.
     pub fn decide(
         &mut self,
         batch: &EventBatch,
         candidate: &Candidate,
         scores: [Score; 3],
-    ) -> Option<WindowAlert> {
-        let Window { row, column, block, suspect } = &candidate.window;
+        destination: Destination,
+    ) -> Option<ModelAlert> {
+        let Window { row, column, block, suspect, is_unknown } = &candidate.window;
         let decision = candidate.models.models.decide(row.kind, scores, self.budget);
 
         self.counts.scored += 1;
@@ -213,8 +233,10 @@ impl Monitor {
         let mut example = explain::example(row, *column, &decision, batch, candidate.event, bundle);
         // If the alert is labelled a false positive, `ReleasedWindows` reads the block back.
         example.replay.categories.push(*block as u64);
-        let class = row.columns[*column].feature.class;
-        Some(WindowAlert { entity: suspect.clone(), class, example })
+        if *is_unknown && destination == Destination::Ordinary {
+            example.verdict.severity = Severity::Low;
+        }
+        Some(ModelAlert::new(suspect.clone(), destination.class_of(&row.columns[*column]), example))
     }
 
     /// Returns a signal if the `scores` fall short of the threshold by less than `SIGNAL_MARGIN`.
@@ -224,6 +246,7 @@ impl Monitor {
         batch: &EventBatch,
         candidate: &Candidate,
         scores: [Score; 3],
+        destination: Destination,
     ) -> Option<WeakSignal> {
         let Window { row, column, suspect, .. } = &candidate.window;
         let tail = candidate.models.models.decide(row.kind, scores, self.budget).tail?;
@@ -233,18 +256,19 @@ impl Monitor {
             strength: (closeness * 10.0).ceil() as u8,
             time: batch.events[candidate.event as usize].time,
             entity: suspect.clone(),
-            class: row.columns[*column].feature.class,
+            class: destination.class_of(&row.columns[*column]),
         })
     }
 
-    /// Like [`Self::observe`], but also scores the candidates, without actors.
-    pub fn process(&mut self, batch: &EventBatch, wall: Timestamp) -> Vec<WindowAlert> {
+    /// Like [`Self::observe`], but also scores the candidates, without actors and without the
+    /// traits of their destinations.
+    pub fn process(&mut self, batch: &EventBatch, wall: Timestamp) -> Vec<ModelAlert> {
         let candidates = self.observe(batch, 0..batch.events.len() as u32, wall);
         candidates
             .iter()
             .filter_map(|candidate| {
                 let scores = candidate.models.models.scores(candidate.row());
-                self.decide(batch, candidate, scores)
+                self.decide(batch, candidate, scores, Destination::Ordinary)
             })
             .collect()
     }

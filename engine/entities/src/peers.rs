@@ -141,6 +141,11 @@ impl PeerBaselines {
         }
     }
 
+    /// Returns whether the profile has any peers.
+    pub(crate) fn covers(&self, profile: &Profile) -> bool {
+        self.0.contains_key(&(profile.kind, profile.group))
+    }
+
     /// Returns the baseline of the profile's group, or zeros if the group has none.
     pub(crate) fn of(&self, profile: &Profile) -> &Levels {
         const NONE: Levels = [[0; 2]; crate::features::MAX_FEATURES];

@@ -22,6 +22,8 @@ const MAX_BLOCKS: usize = 30;
 /// The first steps of an entity, in which nothing that it does is new.
 const SETTLING: Step = 2 * HOUR;
 
+const WEEK: Step = 7 * BLOCKS_PER_DAY * BLOCK;
+
 /// The growth since the start of the hour at which a column is checked again: 13%.
 const TRIGGER_LEVELS: Level = 2;
 
@@ -106,6 +108,11 @@ impl Profile {
 
     pub(crate) const fn is_settled(&self) -> bool {
         self.now() >= self.first + SETTLING
+    }
+
+    /// Returns whether the entity has been known for a week, and so on every day of one.
+    pub(crate) const fn has_long_history(&self) -> bool {
+        self.now() - self.first >= WEEK
     }
 
     pub(crate) fn blocks(&self) -> &[Block] {
@@ -266,7 +273,6 @@ impl Profile {
     /// Moves the profile back by whole weeks, so that it ends before `now`. Whole weeks preserve
     /// its weekdays and hours.
     pub(crate) fn rebase(&mut self, now: Step) {
-        const WEEK: Step = 7 * BLOCKS_PER_DAY * BLOCK;
         let shift = ((self.now() - now).max(0) + WEEK - 1) / WEEK * WEEK;
 
         self.activity.now = (self.now() - shift).max(0);

@@ -43,6 +43,9 @@ pub struct Window {
     pub block: i32,
     /// The entity that a finding would be about: the window's owner, or its attacker.
     pub suspect: Entity,
+    /// Whether the column counts the connections of a host with no peers and a short history. Such
+    /// a host may only have been idle until now.
+    pub is_unknown: bool,
 }
 
 /// One event on its way through a site.
@@ -186,6 +189,7 @@ fn check(
     event: &Event,
 ) -> Option<Window> {
     let kind = profile.kind;
+    let has_comparison = peers.covers(profile) || profile.has_long_history();
     let own = profile.own.as_flattened();
     let peers = peers.of(profile).as_flattened();
     let column = |index: usize| {
@@ -216,7 +220,8 @@ fn check(
 
     profile.min_length = length + RESCORE_LENGTH;
     let suspect = suspect(profile, index / 2, event)?;
-    Some(Window { row, column: index, block: profile.now() / BLOCK, suspect })
+    let is_unknown = !has_comparison && kind == Kind::Host && host::counts_connections(index / 2);
+    Some(Window { row, column: index, block: profile.now() / BLOCK, suspect, is_unknown })
 }
 
 /// Returns the entity that is responsible for the excess of a feature.

@@ -2,8 +2,8 @@
 
 use crate::row::Row;
 use crate::table::MAX_ENTITIES;
-use crate::{Monitor, ReleasedWindows, Snapshot, explain};
-use detection::processor::WindowAlert;
+use crate::{Destination, Monitor, ReleasedWindows, Snapshot, explain};
+use detection::processor::ModelAlert;
 use domain::event::{AuthOutcome, Authentication, ConnState, Dns, Flow, Origin};
 use domain::verdict::Absence;
 use domain::{
@@ -62,7 +62,7 @@ fn batch(events: Vec<Event>) -> EventBatch {
     EventBatch { events, ..EventBatch::default() }
 }
 
-fn feed(monitor: &mut Monitor, events: Vec<Event>) -> Vec<WindowAlert> {
+fn feed(monitor: &mut Monitor, events: Vec<Event>) -> Vec<ModelAlert> {
     monitor.process(&batch(events), NOW)
 }
 
@@ -88,7 +88,7 @@ fn flood(sources: u32) -> Vec<Event> {
     (0..sources).map(|n| event(34, 1, &forged(n), ("10.0.1.1", 80), flow(0))).collect()
 }
 
-fn release(monitor: &mut Monitor, alert: WindowAlert) {
+fn release(monitor: &mut Monitor, alert: ModelAlert) {
     let label = Label {
         finding: FindingId(1),
         class: alert.class,
@@ -99,7 +99,7 @@ fn release(monitor: &mut Monitor, alert: WindowAlert) {
     monitor.set_released(Arc::new(ReleasedWindows::from_labels([&label])));
 }
 
-fn subjects(alerts: &[WindowAlert]) -> Vec<(String, FindingClass)> {
+fn subjects(alerts: &[ModelAlert]) -> Vec<(String, FindingClass)> {
     let mut all: Vec<_> = alerts.iter().map(|it| (it.entity.to_string(), it.class)).collect();
     all.sort();
     all.dedup();
@@ -139,9 +139,11 @@ fn two_voters_must_agree() {
     let candidate = &monitor.observe(&batch, 0..1, NOW)[0];
     let [_, pca, mixture] = candidate.models.models.scores(candidate.row());
     let down = Err(Absence::Down);
-    assert_eq!(monitor.decide(&batch, candidate, [down, pca, down]), None);
+    assert_eq!(monitor.decide(&batch, candidate, [down, pca, down], Destination::Ordinary), None);
     assert_eq!(monitor.status().undecided, 1);
-    assert!(monitor.decide(&batch, candidate, [down, pca, mixture]).is_some());
+    assert!(
+        monitor.decide(&batch, candidate, [down, pca, mixture], Destination::Ordinary).is_some()
+    );
 }
 
 #[test]
@@ -356,4 +358,49 @@ fn unanswered_addresses_give_way_to_real_hosts() {
     }
 
     assert_eq!(feed(&mut monitor, upload(34)).len(), 1);
+}
+
+/// Returns hours in which `HOST` calls one outside server every minute.
+fn calls(hours: Range<i64>, port: u16) -> impl Iterator<Item = Vec<Event>> {
+    hours.map(move |hour| {
+        let call = |minute| event(hour, minute, HOST, ("203.0.113.9", port), flow(90));
+        office(hour).into_iter().chain((0..60).map(call)).collect()
+    })
+}
+
+#[test]
+fn regular_calls_are_command_and_control_only_if_the_destination_agrees() {
+    let classes = |port, destination| {
+        let mut monitor = after(0..35);
+        let mut classes = Vec::new();
+        for batch in calls(35..40, port).map(batch) {
+            for candidate in monitor.observe(&batch, 0..batch.events.len() as u32, NOW) {
+                let scores = candidate.models.models.scores(candidate.row());
+                let alert = monitor.decide(&batch, &candidate, scores, destination);
+                classes.extend(alert.map(|alert| alert.class));
+            }
+        }
+        classes
+    };
+    let attack = FindingClass::CommandAndControl;
+
+    assert!(classes(443, Destination::Suspicious).contains(&attack));
+    let ordinary = classes(443, Destination::Ordinary);
+    assert!(!ordinary.is_empty() && !ordinary.contains(&attack), "{ordinary:?}");
+    for dns_or_time in [53, 123] {
+        assert!(!classes(dns_or_time, Destination::Suspicious).contains(&attack));
+    }
+}
+
+#[test]
+fn upload_of_a_host_without_peers_is_low_until_it_has_a_week_of_history() {
+    let severity = |hours: i64| {
+        let mut monitor = Monitor::default();
+        for hour in 0..hours {
+            feed(&mut monitor, vec![event(hour, 0, HOST, ("10.0.1.1", 445), flow(9_000))]);
+        }
+        feed(&mut monitor, upload(hours - 1))[0].example.verdict.severity
+    };
+    assert_eq!(severity(3 * 24), domain::Severity::Low);
+    assert!(severity(9 * 24) >= domain::Severity::Medium);
 }

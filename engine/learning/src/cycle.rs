@@ -272,7 +272,10 @@ pub(crate) fn next_bundle(
     }
     let version = old.map_or(1, |old| old.version.saturating_add(1));
     let bundle = Bundle::new(version, cycle, format!("{ORIGIN} {cycle}"), classes)?;
-    Ok(Some(bundle.with_windows(old.and_then(|old| old.windows.clone()))?))
+    Ok(Some(match old {
+        Some(old) => bundle.with_parts_of(old)?,
+        None => bundle,
+    }))
 }
 
 #[cfg(test)]

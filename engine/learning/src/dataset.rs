@@ -83,7 +83,7 @@ pub(crate) fn benign<'a>(
 /// Returns a label's examples for `class`. Labels outlive releases, so categories added later are
 /// filled in as missing.
 pub(crate) fn examples(label: &Label, class: EventClass) -> Vec<SampleRow> {
-    let own = label.examples.iter().filter(|example| example.class == class);
+    let own = label.examples.iter().filter(|example| example.has_inputs_of(class));
     let rows = own.filter_map(|example| {
         let schema = schemas::for_class(class);
         let mut inputs = example.replay.clone();

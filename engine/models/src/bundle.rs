@@ -34,6 +34,9 @@ const ENTITIES_FORMAT: u8 = 3;
 /// Format version that adds the window models. Likewise, only a bundle that has them uses it.
 const WINDOWS_FORMAT: u8 = 4;
 
+/// Format version that adds the pretrained models, for a bundle that has them.
+const PRETRAINED_FORMAT: u8 = 5;
+
 /// Maximum size of the training data description, which is meant to be one line.
 pub const MAX_DESCRIPTION_BYTES: usize = 1_024;
 
@@ -173,6 +176,8 @@ pub struct Bundle {
     pub seed: u64,
     /// The window models and baselines, which the `entities` crate encodes.
     pub windows: Option<Arc<[u8]>>,
+    /// The models that the `pretrained` crate encodes. Without them, the built-in ones apply.
+    pub pretrained: Option<Arc<[u8]>>,
 }
 
 /// A bundle's canonical content.
@@ -182,6 +187,31 @@ struct BundleContent {
     seed: u64,
     created_from: String,
     classes: BTreeMap<EventClass, class::StoredClass>,
+}
+
+/// The content of a bundle in the latest format. Each earlier format lacks one more field.
+#[derive(Deserialize)]
+struct Parts {
+    content: BundleContent,
+    entities: BTreeMap<EventClass, BTreeSet<EntityId>>,
+    windows: Option<Arc<[u8]>>,
+    pretrained: Option<Arc<[u8]>>,
+}
+
+impl Parts {
+    fn decode(bytes: &[u8]) -> Result<Self, codec::Error> {
+        // The first byte is the format. Decoding as the latest one rejects an unknown format.
+        let (content, entities, windows) = match bytes.first() {
+            Some(&FORMAT) => (codec::decode(FORMAT, bytes)?, BTreeMap::new(), None),
+            Some(&ENTITIES_FORMAT) => {
+                let (content, entities) = codec::decode(ENTITIES_FORMAT, bytes)?;
+                (content, entities, None)
+            }
+            Some(&WINDOWS_FORMAT) => codec::decode(WINDOWS_FORMAT, bytes)?,
+            _ => return codec::decode(PRETRAINED_FORMAT, bytes),
+        };
+        Ok(Self { content, entities, windows, pretrained: None })
+    }
 }
 
 /// The outer frame of a bundle: the encoded content and its hash.
@@ -200,15 +230,37 @@ impl Bundle {
         classes: BTreeMap<EventClass, ClassModels>,
     ) -> Result<Self, Error> {
         let created_from = created_from.into();
-        let bundle = Self { version, hash: [0; 32], classes, created_from, seed, windows: None };
+        let bundle = Self {
+            version,
+            hash: [0; 32],
+            classes,
+            created_from,
+            seed,
+            windows: None,
+            pretrained: None,
+        };
         bundle.validate()?;
         // This replaces the placeholder hash.
-        bundle.with_windows(None)
+        bundle.rehashed()
     }
 
     /// Replaces the window models, and computes the new hash.
-    pub fn with_windows(mut self, windows: Option<Arc<[u8]>>) -> Result<Self, Error> {
-        self.windows = windows;
+    pub fn with_windows(self, windows: Option<Arc<[u8]>>) -> Result<Self, Error> {
+        Self { windows, ..self }.rehashed()
+    }
+
+    /// Replaces the pretrained models, and computes the new hash.
+    pub fn with_pretrained(self, pretrained: Option<Arc<[u8]>>) -> Result<Self, Error> {
+        Self { pretrained, ..self }.rehashed()
+    }
+
+    /// Takes over the window models and the pretrained models of `other`.
+    pub fn with_parts_of(self, other: &Self) -> Result<Self, Error> {
+        let windows = other.windows.clone();
+        Self { windows, pretrained: other.pretrained.clone(), ..self }.rehashed()
+    }
+
+    fn rehashed(mut self) -> Result<Self, Error> {
         self.hash = *blake3::hash(&self.content()?).as_bytes();
         Ok(self)
     }
@@ -242,17 +294,7 @@ impl Bundle {
             return Err(Error::Hash("the model bundle".into()));
         }
 
-        // The first byte is the format. Decoding as the latest one rejects an unknown format.
-        let (stored, mut entities, windows): (BundleContent, BTreeMap<EventClass, _>, _) =
-            match content.first() {
-                Some(&FORMAT) => (codec::decode(FORMAT, &content)?, BTreeMap::new(), None),
-                Some(&ENTITIES_FORMAT) => {
-                    let (stored, entities) = codec::decode(ENTITIES_FORMAT, &content)?;
-                    (stored, entities, None)
-                }
-                _ => codec::decode(WINDOWS_FORMAT, &content)?,
-            };
-
+        let Parts { content: stored, mut entities, windows, pretrained } = Parts::decode(&content)?;
         let mut classes = BTreeMap::new();
         for (class, stored_class) in stored.classes {
             let class_entities = entities.remove(&class).unwrap_or_default();
@@ -268,6 +310,7 @@ impl Bundle {
             created_from: stored.created_from,
             seed: stored.seed,
             windows,
+            pretrained,
         };
         bundle.validate()?;
         Ok(bundle)
@@ -307,7 +350,9 @@ impl Bundle {
 
         let entities: BTreeMap<_, _> =
             self.classes.iter().map(|(class, models)| (class, &models.entities)).collect();
-        Ok(if self.windows.is_some() {
+        Ok(if self.pretrained.is_some() {
+            codec::encode(PRETRAINED_FORMAT, &(stored, entities, &self.windows, &self.pretrained))?
+        } else if self.windows.is_some() {
             codec::encode(WINDOWS_FORMAT, &(stored, entities, &self.windows))?
         } else if entities.values().all(|entities| entities.is_empty()) {
             codec::encode(FORMAT, &stored)?

@@ -229,6 +229,7 @@ pub(super) fn prepare(
         evict_expired: true,
         models,
         internal_networks: Arc::new(ClusterNetworks(running.member.reader())),
+        reports_generic_anomalies: config.detection.report_generic_anomalies,
         disabled_models: Arc::new(DisabledModels { view: running.member.reader(), region }),
         learner: learns.then_some(learner),
         exceptions: Arc::new(ClusterExceptions::new(running.member.reader())),

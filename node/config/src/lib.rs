@@ -164,9 +164,12 @@ pub struct LogsConfig {
 pub struct DetectionConfig {
     /// The false positive budget: `N/million`, `N/day` or `N%`. Defaults to `10/million`.
     pub budget: Budget,
-    /// The accepted false incidents from the models of hosts and accounts, per 100 hosts per day.
-    /// Defaults to 1.
+    /// The accepted false incidents from the window models and the pretrained ones, per 100 hosts
+    /// per day. Defaults to 1.
     pub incident_budget: IncidentBudget,
+    /// Whether the models of single events also report records that have no typed fields, such as
+    /// rare syslog messages. Defaults to false.
+    pub report_generic_anomalies: bool,
     /// Files or directories of Sigma rules, in addition to the built-in ones.
     pub rules: Vec<PathBuf>,
     /// Files or directories of indicators, in addition to those in the data directory.
@@ -187,6 +190,7 @@ impl Default for DetectionConfig {
         Self {
             budget: Budget::PerMillion(10.0),
             incident_budget: IncidentBudget::default(),
+            report_generic_anomalies: false,
             rules: Vec::new(),
             indicators: Vec::new(),
             output: None,

@@ -12,6 +12,7 @@ use entities::row::Row;
 use entities::{Snapshot, explain as windows};
 use models::bundle::Bundle;
 use models::calibration::Budget;
+use pretrained::PretrainedModels;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use store::Store;
@@ -99,6 +100,18 @@ fn explain_example(
     options: &ExplainOptions,
 ) -> Result<ModelExplanation, Error> {
     let Example { verdict, class, replay, .. } = example;
+    if verdict.pretrained_detector().is_some() {
+        let models = PretrainedModels::from_bundle(bundle)?;
+        let Some(rescored) =
+            models.and_then(|models| pretrained::explain::rescore(&models, example))
+        else {
+            return Ok(ModelExplanation::Gone);
+        };
+        let dossier = Box::new(pretrained::explain::dossier(example, rescored));
+        let verified = options.verify.then(|| pretrained::explain::verify(example, rescored));
+        return Ok(ModelExplanation::Decided { dossier, verified });
+    }
+
     // A verdict on an entity's activity over a time window comes from separate models.
     if *class == EventClass::Window {
         let (Some(snapshot), Some(row)) =
@@ -131,4 +144,6 @@ pub enum Error {
     Row(#[from] detection::explain::Error),
     #[error(transparent)]
     Windows(#[from] entities::Error),
+    #[error(transparent)]
+    Pretrained(#[from] pretrained::Error),
 }

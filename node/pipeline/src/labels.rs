@@ -17,6 +17,7 @@ use domain::{DetectorKind, EventClass, Example, Label};
 use models::bundle::Bundle;
 use models::calibration::Budget;
 use models::detector::RowScore;
+use pretrained::{LabelledInputs, PretrainedModels};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use store::Store;
@@ -40,12 +41,12 @@ pub struct EnsembleResult {
 pub struct LabelEffect {
     pub summary: String,
     pub class: EventClass,
-    /// The ensemble's score and whether it raises an alert.
+    /// The score of the ensemble or the pretrained model, and whether it raises an alert.
     pub ensemble: Comparison<Option<EnsembleResult>>,
     /// The score of the Bayes detector alone.
     pub bayes: Comparison<Option<f32>>,
-    /// The raw tail score that two voters must reach.
-    pub threshold: Comparison<f32>,
+    /// The raw tail score that two voters must reach. A pretrained model has none.
+    pub threshold: Option<Comparison<f32>>,
 }
 
 /// A bundle as trained and with the labels applied.
@@ -64,6 +65,11 @@ pub fn label_effects(
     let mut bundles: BTreeMap<u64, Option<BundlePair>> = BTreeMap::new();
     let mut effects = Vec::new();
     for example in &label.examples {
+        if example.verdict.pretrained_detector().is_some() {
+            effects.extend(pretrained_effect(store, example, all)?);
+            continue;
+        }
+
         let id = example.verdict.bundle;
         if let Entry::Vacant(entry) = bundles.entry(id) {
             entry.insert(bundle_pair(store, id, all)?);
@@ -87,13 +93,37 @@ pub fn label_effects(
                 before: bayes_score(trained, example)?,
                 after: bayes_score(labelled, example)?,
             },
-            threshold: Comparison {
+            threshold: Some(Comparison {
                 before: thresholds(without, budget).raw,
                 after: thresholds(with, budget).raw,
-            },
+            }),
         });
     }
     Ok(effects)
+}
+
+/// Rescores the alert of a pretrained model with the models that raised it, and with `all` labels.
+fn pretrained_effect(
+    store: &Store,
+    example: &Example,
+    all: &[Label],
+) -> Result<Option<LabelEffect>, Error> {
+    let Some(bundle) = find_bundle(store, example.verdict.bundle)? else { return Ok(None) };
+    let Some(models) = PretrainedModels::from_bundle(&bundle)? else { return Ok(None) };
+    let result = |models: &PretrainedModels| {
+        let rescored = pretrained::explain::rescore(models, example)?;
+        Some(EnsembleResult { score: rescored.score, is_flagged: rescored.is_reported })
+    };
+
+    let before = result(&models);
+    let after = result(&models.with_labels(&LabelledInputs::new(all)));
+    Ok(Some(LabelEffect {
+        summary: example.summary.clone(),
+        class: example.class,
+        ensemble: Comparison { before, after },
+        bayes: Comparison { before: None, after: None },
+        threshold: None,
+    }))
 }
 
 fn bayes_score(bundle: &Bundle, example: &Example) -> Result<Option<f32>, Error> {
@@ -150,4 +180,6 @@ pub enum Error {
     ApplyLabels(#[from] detection::labels::Error),
     #[error(transparent)]
     Row(#[from] detection::explain::Error),
+    #[error(transparent)]
+    Pretrained(#[from] pretrained::Error),
 }

@@ -121,6 +121,8 @@ fn is_covered(product: &str, service: &str, rules: &RuleSet) -> bool {
     let is_known = match product {
         // Suricata has a parser, so its untyped records are housekeeping such as statistics.
         "suricata" => true,
+        // The model of destinations reads these logs.
+        "zeek" if matches!(service, "pe" | "x509") => true,
         // Keyword rules see every syslog line, whatever its program. So a program is covered only
         // if it gets more rules than a line without a service does.
         "linux" => PARSED_PROGRAMS.contains(&service) || routed(service) > routed(""),

@@ -18,6 +18,7 @@ use actors::detection::features::FeaturesActor;
 use actors::detection::findings::{FindingsActor, FindingsMessage};
 use actors::detection::models::{Learner, ModelHost};
 use actors::detection::observer::VerdictObserver;
+use actors::detection::pretrained::{DestinationDetector, PretrainedInboxes, ProcessDetector};
 use actors::detection::provider::ValueProvider;
 use actors::detection::recorder::Recorder;
 use actors::detection::windows::{ScoreWindows, WindowConfig, WindowDeps, WindowVoter};
@@ -182,6 +183,8 @@ pub struct PipelineDeps {
     /// The accepted false positive rate.
     pub budget: Budget,
     pub windows: WindowConfig,
+    /// Whether the models of single events may report records without typed fields.
+    pub reports_generic_anomalies: bool,
     /// The longest time a detector may make no progress.
     pub stall_timeout: Duration,
     pub sources: SourceNames,
@@ -225,7 +228,8 @@ fn detection_spec(shards: usize) -> TreeSpec {
         let children = [TreeSpec::worker("ensemble"), TreeSpec::worker("features"), detectors];
         TreeSpec::supervisor(format!("shard[{index}]"), ESCALATE, children)
     };
-    let voters = DetectorKind::PER_WINDOW.map(|kind| TreeSpec::worker(kind.name()));
+    let voters = DetectorKind::PER_WINDOW.into_iter().chain(DetectorKind::PRETRAINED);
+    let voters = voters.map(|kind| TreeSpec::worker(kind.name()));
     let voters = TreeSpec::supervisor("detectors", DETECTOR_POLICY, voters);
     let children = [TreeSpec::worker("threats"), voters].into_iter().chain((0..shards).map(shard));
     TreeSpec::supervisor("detection", ESCALATE, children)
@@ -433,7 +437,7 @@ fn detection_branch(
     abandoned: Arc<AbandonedThreads>,
 ) -> Child {
     Child::supervisor("detection", ESCALATE, move || {
-        let voters = std::array::from_fn(|_| Inbox::new());
+        let voters = SiteDetectors::default();
         let mut children =
             vec![findings_child(&deps, &findings, &voters), voters_child(&deps, &voters)];
         for (index, shard) in shards.iter().enumerate() {
@@ -465,30 +469,47 @@ fn response_branch(forecasts: ForecastDeps, deps: &PipelineDeps) -> Child {
     })
 }
 
-/// Returns the supervisor of the three detectors that score windows, which all shards share.
-fn voters_child(deps: &PipelineDeps, inboxes: &[Inbox<ScoreWindows>; 3]) -> Child {
+/// The mailboxes of the detectors that all shards share.
+#[derive(Default)]
+struct SiteDetectors {
+    windows: [Inbox<ScoreWindows>; 3],
+    pretrained: PretrainedInboxes,
+}
+
+fn voters_child(deps: &PipelineDeps, inboxes: &SiteDetectors) -> Child {
     let voter = |(kind, inbox): (DetectorKind, _)| {
         let buggify = Arc::clone(&deps.buggify);
         let make = move |_: &_| WindowVoter { kind, buggify: Arc::clone(&buggify), scored: 0 };
         Service::actor(kind.name(), inbox, make)
     };
-    let voters = DetectorKind::PER_WINDOW.into_iter().zip(inboxes).map(voter).collect();
+    let mut voters: Vec<_> =
+        DetectorKind::PER_WINDOW.into_iter().zip(&inboxes.windows).map(voter).collect();
+
+    let PretrainedInboxes { destinations, processes } = &inboxes.pretrained;
+    let buggify = Arc::clone(&deps.buggify);
+    let make = move |_: &_| DestinationDetector::new(Arc::clone(&buggify));
+    voters.push(Service::actor(DetectorKind::Destinations.name(), destinations, make));
+    let buggify = Arc::clone(&deps.buggify);
+    let make = move |_: &_| ProcessDetector::new(Arc::clone(&buggify));
+    voters.push(Service::actor(DetectorKind::ProcessTrees.name(), processes, make));
+
     Service::supervisor("detectors", DETECTOR_POLICY, voters).child()
 }
 
 fn findings_child(
     deps: &PipelineDeps,
     inbox: &Inbox<FindingsMessage>,
-    voters: &[Inbox<ScoreWindows>; 3],
+    voters: &SiteDetectors,
 ) -> Child {
     let windows = WindowDeps {
         config: deps.windows.clone(),
-        voters: voters.clone(),
+        voters: voters.windows.clone(),
         models: deps.models.clone(),
         disabled: Arc::clone(&deps.disabled_models),
         losses: deps.losses.clone(),
         memory: deps.memory,
     };
+    let pretrained = voters.pretrained.clone();
     let deps = deps.clone();
 
     Child::worker("threats", inbox, move |ctx| {
@@ -502,6 +523,8 @@ fn findings_child(
             closes_findings: deps.evict_expired,
             learner: deps.learner.clone(),
             windows: windows.clone(),
+            pretrained: pretrained.clone(),
+            reports_generic_anomalies: deps.reports_generic_anomalies,
             exceptions: Arc::clone(&deps.exceptions),
             recorder: Arc::clone(&deps.recorder),
             observer: Arc::clone(&deps.watch),

@@ -139,6 +139,8 @@ pub struct RunRequest {
     pub rules: Arc<RuleSet>,
     pub budget: Budget,
     pub incident_budget: IncidentBudget,
+    /// Whether the models of single events may report records without typed fields.
+    pub reports_generic_anomalies: bool,
     pub background_severity: BackgroundSeverity,
     pub internal_networks: Arc<InternalNetworks>,
     /// The detectors that must not vote.
@@ -183,6 +185,7 @@ impl RunRequest {
             rules,
             budget,
             incident_budget: IncidentBudget::default(),
+            reports_generic_anomalies: false,
             background_severity: BackgroundSeverity::default(),
             internal_networks: Arc::default(),
             disabled_models: BTreeSet::new(),
@@ -418,8 +421,7 @@ async fn init_models(
         _ => ModelHost::new(first),
     };
     models.set_trained(stored_bundle);
-    // Activity that analysts have labelled as benign joins the baselines of its host or account.
-    models.release_windows(labels.iter());
+    models.set_labels(labels.iter());
     Ok((models, labels))
 }
 
@@ -489,6 +491,7 @@ fn pipeline_deps(
             requires_site: false,
             resumed: restored.windows,
         },
+        reports_generic_anomalies: request.reports_generic_anomalies,
         evict_expired: request.follow,
         models: models.clone(),
         learner: learns.then(|| Learner {

@@ -56,6 +56,7 @@ const fn experiment_path(kind: DetectorKind) -> &'static str {
         DetectorKind::WindowForest | DetectorKind::Pca | DetectorKind::Mixture => {
             "detection/windows"
         }
+        DetectorKind::Destinations | DetectorKind::ProcessTrees => "detection/pretrained",
     }
 }
 

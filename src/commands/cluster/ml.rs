@@ -3,7 +3,6 @@
 use crate::prompt::{ClusterArgs, emit};
 use admin::ModelScope;
 use anyhow::Result;
-use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Args, ValueEnum};
 use domain::DetectorKind;
 use serde_json::json;
@@ -30,8 +29,7 @@ pub struct MlArgs {
     switch: Option<Switch>,
     /// Switch only this model
     #[arg(long, value_name = "NAME", requires = "switch")]
-    #[arg(value_parser = PossibleValuesParser::new(DetectorKind::ALL.map(DetectorKind::name))
-        .try_map(|name| ModelScope::parse_model(&name)))]
+    #[arg(value_parser = crate::commands::models::model_parser())]
     model: Option<DetectorKind>,
     /// Switch only in this region
     #[arg(long, value_name = "NAME", requires = "switch")]

@@ -94,6 +94,7 @@ pub enum Feature {
     ManyProfileKeys,
     StateTombstones,
     Activities,
+    PretrainedModels,
 }
 
 impl Feature {
@@ -144,7 +145,8 @@ impl Feature {
             | Self::SettledIncidents
             | Self::ManyProfileKeys
             | Self::StateTombstones
-            | Self::Activities => 5,
+            | Self::Activities
+            | Self::PretrainedModels => 5,
         })
     }
 
@@ -204,6 +206,7 @@ impl fmt::Display for Feature {
             Self::ManyProfileKeys => "erasures of more than 96 profiles",
             Self::StateTombstones => "deletions from checkpoints",
             Self::Activities => "process trees and logon sessions",
+            Self::PretrainedModels => "the models of destinations and process trees",
             Self::ManyUsers => "more than 256 users",
         })
     }

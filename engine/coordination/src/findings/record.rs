@@ -171,10 +171,11 @@ impl ReplicatedFinding {
 
     /// Returns the name of the activity; see [`Finding::name`].
     pub fn name(&self) -> &'static str {
-        // Without a matching rule, the window detectors only know that the activity is unusual. It
-        // then gets a tentative name, such as `Possible network scan`.
-        let by_windows = DetectorKind::PER_WINDOW.iter().any(|detector| self.has_voted(*detector));
-        if by_windows && self.rules.distinct() == 0 {
+        // Without a matching rule, the models only know that the activity is unusual. It then gets
+        // a tentative name, such as `Possible network scan`.
+        let is_suggested =
+            |detector: DetectorKind| self.has_voted(detector) && detector.suggests_class();
+        if DetectorKind::ALL.into_iter().any(is_suggested) && self.rules.distinct() == 0 {
             self.class.hypothesis()
         } else {
             self.class.title_with(self.technique.as_deref())

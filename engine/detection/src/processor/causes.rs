@@ -7,7 +7,7 @@ use super::timeline::describe;
 use super::{FinalizedBatch, ShardVerdict, VerdictProcessor};
 use crate::ensemble::{finalize_verdict, min_rule_severity};
 use activities::{Activities, Evidence, FiledTerm, Placement, Routines, SavedEntry};
-use domain::activity::{Observation, Trace, Weight};
+use domain::activity::{Action, ActivityId, Observation, Trace, Weight};
 use domain::event::AuthOutcome;
 use domain::terms::{TermKind, TermRank};
 use domain::{
@@ -31,6 +31,33 @@ pub(super) struct WeighedVerdict {
     pub lowered: Option<Verdict>,
     full_severity: Severity,
     weight: Weight,
+}
+
+/// A process start on Windows in an activity that no rule has confirmed. The story of a confirmed
+/// one shows its commands anyway.
+#[derive(Clone, Debug)]
+pub struct PlacedStart {
+    /// The index of the event in the batch, which may join several.
+    pub index: u32,
+    pub trace: Trace,
+    /// The activity that has become part of this start's.
+    pub merged: Option<ActivityId>,
+}
+
+impl FinalizedBatch {
+    #[inline]
+    pub(super) fn note_start(
+        &mut self,
+        event: &Event,
+        index: u32,
+        trace: &Trace,
+        merged: Option<ActivityId>,
+    ) {
+        let is_start = matches!(trace.action, Action::Command { .. });
+        if is_start && !trace.is_confirmed && event.origin.product == "windows" {
+            self.starts.push(PlacedStart { index, trace: trace.clone(), merged });
+        }
+    }
 }
 
 impl VerdictProcessor {

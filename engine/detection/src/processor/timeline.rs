@@ -9,7 +9,7 @@ use crate::explain::truncate;
 use crate::summary::summarize;
 use domain::activity::Trace;
 use domain::timeline::{Cause, Match, Parties};
-use domain::{EventBatch, Example, FindingId, SourceNames, Verdict, VerdictSource};
+use domain::{EventBatch, FindingId, SourceNames, Verdict, VerdictSource};
 use features::FeatureBatch;
 
 /// The events of one finding that are stored, besides its examples. This bounds the disk writes
@@ -93,26 +93,6 @@ impl VerdictProcessor {
             ..describe(&features.batch, verdict.event, &self.sources)
         };
         self.publish(matched, is_stored, finalized);
-    }
-
-    /// Records an alert of the window detectors, which always counts as a model alert. `row` is the
-    /// index in `batch` of the event that raised it.
-    pub(super) fn note_window_match(
-        &self,
-        batch: &EventBatch,
-        row: u32,
-        alert: &Example,
-        finding: FindingId,
-        finalized: &mut FinalizedBatch,
-    ) {
-        let matched = Match {
-            finding: Some(finding),
-            causes: Cause::all_of(&alert.verdict, true),
-            is_window: true,
-            summary: alert.summary.clone(),
-            ..describe(batch, row, &self.sources)
-        };
-        self.publish(matched, self.wanted_matches.stored, finalized);
     }
 
     fn stores(&self, Membership { finding, is_example }: Membership) -> bool {

@@ -13,7 +13,7 @@ use domain::entity::Entity;
 use domain::party::{PartyKind, Role};
 use domain::targets::{replicated_targets, target_call, target_host};
 use domain::terms::TermKind;
-use domain::{Finding, FindingClass, FindingId, Host, Party, Severity, Text};
+use domain::{DetectorKind, Finding, FindingClass, FindingId, Host, Party, Severity, Text};
 use features::server_names;
 use identity::{is_qualified_account, local_name};
 use std::cmp::Reverse;
@@ -102,7 +102,7 @@ impl<'a> Claims<'a> {
             return self.of_internal_host(host);
         }
 
-        self.add_outsider(host);
+        self.add_outsider(Role::Attacker, host);
         if self.connects_to_attacker() {
             self.add_targets(self.own_role(Role::Victim));
         } else {
@@ -127,6 +127,10 @@ impl<'a> Claims<'a> {
             self.add_logged_on_accounts();
         }
         if !self.is_significant {
+            // Unlike the window models, the destination model reports only the servers it suspects.
+            if self.finding.voters.contains_key(&DetectorKind::Destinations) {
+                self.add_servers(Role::Suspect);
+            }
             return;
         }
 
@@ -138,7 +142,7 @@ impl<'a> Claims<'a> {
             }
         }
         if self.connects_to_attacker() || self.finding.class == FindingClass::Signature {
-            self.add_servers();
+            self.add_servers(Role::Attacker);
         }
     }
 
@@ -160,7 +164,7 @@ impl<'a> Claims<'a> {
         for call in replicated_targets(self.finding).filter_map(|target| target_call(target)) {
             // A service that calls on the account's behalf has a name in place of an address.
             if let Some(source @ Host::Ip(_)) = call.source.map(Host::parse).filter(is_outside) {
-                self.add_outsider(&source);
+                self.add_outsider(Role::Attacker, &source);
             }
         }
         for key in self.terms(TermKind::Key) {
@@ -221,27 +225,27 @@ impl<'a> Claims<'a> {
     fn add_origins(&mut self, kind: TermKind) {
         for host in self.terms(kind).map(Host::parse) {
             if matches!(host, Host::Ip(_)) && is_outside(&host) {
-                self.add_outsider(&host);
+                self.add_outsider(Role::Attacker, &host);
             }
         }
     }
 
     /// Adds the outside servers and domains to which an infected host connects.
-    fn add_servers(&mut self) {
+    fn add_servers(&mut self, role: Role) {
         let is_own = |host: &Host| matches!(&self.finding.entity, Entity::Host(own) if own == host);
         let servers: Vec<Host> = replicated_targets(self.finding)
             .map(|target| target_host(target).map_or_else(|| Host::parse(target), |(host, _)| host))
             .filter(|host| is_outside(host) && !is_own(host))
             .collect();
         for server in servers {
-            self.add_outsider(&server);
+            self.add_outsider(role, &server);
         }
     }
 
-    fn add_outsider(&mut self, host: &Host) {
+    fn add_outsider(&mut self, role: Role, host: &Host) {
         let kind = if matches!(host, Host::Ip(_)) { PartyKind::Address } else { PartyKind::Domain };
         let name = Text::from(host.to_string());
-        self.add(Role::Attacker, kind, name.to_lowercase(), vec![name]);
+        self.add(role, kind, name.to_lowercase(), vec![name]);
     }
 
     fn add_host(&mut self, role: Role, host: &Host) {

@@ -116,7 +116,7 @@ async fn kill_each_actor_under_load(restart_timeout: Duration) {
             };
             listed.map(|listing| listing.path).filter(|path| is_restartable(path)).collect()
         };
-        assert_eq!(all.len(), 24, "{all:?}");
+        assert_eq!(all.len(), 26, "{all:?}");
         for path in all {
             let directory = two.directory().unwrap().clone();
             directory.actor(&path).unwrap().kill();

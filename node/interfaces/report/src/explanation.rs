@@ -43,7 +43,13 @@ pub fn text(finding: &Finding, explained: &[ExplainedVerdict]) -> Result<String,
                 writeln!(out, "  the model bundle has no models for {class} events")?;
             }
             ModelExplanation::Decided { dossier, verified } => {
-                if item.example.verdict.is_supported_by_models() {
+                let verdict = &item.example.verdict;
+                if verdict.pretrained_detector().is_some() {
+                    // The other steps repeat the contributions.
+                    for conclusion in dossier.paths.iter().filter_map(|path| path.steps.last()) {
+                        writeln!(out, "  {conclusion}")?;
+                    }
+                } else if verdict.is_supported_by_models() {
                     write_dossier(&mut out, dossier)?;
                 }
                 if let Some(verification) = verified {
@@ -96,6 +102,7 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
     let is_positive = |vote: &&Vote| matches!(vote.ballot, Ballot::Voted { flagged: true, .. });
     let decider = match verdict.source {
         VerdictSource::Rules => "rules alone",
+        VerdictSource::Ml if verdict.pretrained_detector().is_some() => "a pretrained model",
         // The detectors need two of three votes. With fewer, a rule flagged the event.
         VerdictSource::Ml if verdict.votes.iter().filter(is_positive).count() < 2 => "rules",
         VerdictSource::Ml => "the detectors",
@@ -129,6 +136,9 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
 
 fn describe_vote(vote: &Vote, class: EventClass) -> String {
     match vote.ballot {
+        Ballot::Voted { score, .. } if vote.detector.is_pretrained() => {
+            format!("suspicious: score {score:.1}")
+        }
         Ballot::Voted { score, tail, flagged } => {
             let odds = number(odds(tail).round() as u64);
             let side = if flagged { "anomalous" } else { "benign" };
@@ -150,7 +160,8 @@ fn write_contribution(out: &mut String, contribution: &Contribution) -> fmt::Res
     let usual = visible(&describe_baseline(contribution));
     let share = contribution.share * 100.0;
     let feature = feature_label(&contribution.feature);
-    writeln!(out, "    {share:>4.0}% {feature} = {observed}: {prefix}{usual}")
+    let separator = if usual.is_empty() { "" } else { ": " };
+    writeln!(out, "    {share:>4.0}% {feature} = {observed}{separator}{prefix}{usual}")
 }
 
 /// Returns the description of a feature, or the bare name of a column from a user-supplied table.

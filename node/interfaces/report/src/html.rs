@@ -190,8 +190,7 @@ fn banner(report: &RunReport) -> Markup {
         div.banner role="status" {
             strong { "Still learning. " }
             "The models have seen " (number(rows)) " of the " (number(needed))
-            " benign rows they need. Until then only rules apply, and attacks without a rule "
-            "are missed."
+            " benign rows they need. Until then only rules and the pretrained models apply."
             svg.progress viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden="true" {
                 rect.track width="100" height="4" {}
                 rect.fill width=(format!("{:.1}", share * 100.0)) height="4" {}

@@ -93,8 +93,10 @@ fn state(page: &mut TextPage, report: &RunReport) {
         RunState::Learning { rows, needed } => {
             let rows = number(rows);
             let needed = number(needed);
-            let text =
-                format!("learning: {rows} of {needed} events seen; only rules apply until then");
+            let text = format!(
+                "learning: {rows} of {needed} events seen; only rules and pretrained models apply \
+                 until then"
+            );
             page.note("State", &text);
         }
         RunState::Ready => {

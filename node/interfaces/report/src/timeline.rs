@@ -81,14 +81,26 @@ pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineSte
         })
         .collect();
 
+    // An event that both a rule and a model have reported is one step.
+    let named = steps.iter().filter(|step| step.rule.is_some());
+    let named: BTreeSet<(Timestamp, &str)> = named.map(|step| (step.time, step.summary)).collect();
+    steps.retain(|step| step.rule.is_some() || !named.contains(&(step.time, step.summary)));
+
     steps.sort_by_key(|step| (Reverse(step.severity), step.time, step.summary));
     let mut seen = BTreeSet::new();
     steps.retain(|step| seen.insert(step.rule.unwrap_or(step.summary)));
     steps.sort_by_key(|step| (step.time, step.summary));
 
     let kinds: BTreeSet<Option<&str>> = steps.iter().map(|step| step.rule).collect();
-    let has_command = steps.iter().any(|step| step.class == EventClass::Process);
-    if kinds.len() > 1 || !windows.is_empty() || has_command { steps } else { Vec::new() }
+    // A rule's title does not tell which command ran, or which page was attacked.
+    let has_detail = steps.iter().any(|step| {
+        step.class == EventClass::Process
+            || (step.class == EventClass::Http && step.severity >= Severity::Medium)
+    });
+    // A model's alert has no rule title to describe it.
+    let has_model = !windows.is_empty()
+        || events.iter().any(|example| example.verdict.pretrained_detector().is_some());
+    if kinds.len() > 1 || has_model || has_detail { steps } else { Vec::new() }
 }
 
 /// Returns a timeline without the steps that repeat an earlier one.

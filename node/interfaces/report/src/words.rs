@@ -1,7 +1,7 @@
 //! Describes votes, drift and unrecognized records for reports.
 
-use domain::Contribution;
 use domain::verdict::{Absence, Abstention};
+use domain::{Ballot, Contribution, DetectorKind, Verdict, Vote};
 use formatting::{list, number, plural, time, truncate, value, visible};
 use host::datagrams::LossReason;
 use models::drift::{DriftKind, DriftStatus};
@@ -40,6 +40,22 @@ pub fn describe_baseline(contribution: &Contribution) -> String {
 /// Formats a feature's value in an event. A category is cut to `max_chars`.
 pub fn describe_observed(contribution: &Contribution, max_chars: usize) -> String {
     contribution.value.map_or_else(|| visible(&truncate(&contribution.observed, max_chars)), value)
+}
+
+/// Describes the vote of a pretrained model. Returns `None` for any other verdict.
+pub fn pretrained_vote(verdict: &Verdict) -> Option<String> {
+    let [Vote { ballot: Ballot::Voted { score, .. }, .. }, ..] = verdict.votes else { return None };
+    Some(match verdict.pretrained_detector()? {
+        DetectorKind::Destinations => format!(
+            "The model of destinations scores this one {score:.1}. Each trait adds the bits by \
+             which it is rare among benign destinations."
+        ),
+        _ => format!(
+            "The model of process trees scores this one {score:.1}. Each of its five worst \
+             programs adds the log-odds of an attack. The strongest terms follow each command in \
+             brackets."
+        ),
+    })
 }
 
 /// Describes why a detector that should have voted did not.

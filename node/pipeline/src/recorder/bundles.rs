@@ -37,7 +37,7 @@ const FROM_CLUSTER: &str = "cluster";
 const WINDOWS: &str = "windows";
 
 /// Returns whether a bundle has no models for any event class. Such a bundle holds only window
-/// models, and is stored so that their alerts can be explained.
+/// models or pretrained ones, and is stored so that their alerts can be explained.
 fn is_for_windows(metadata: &serde_json::Value) -> bool {
     metadata["classes"].as_object().is_some_and(|classes| classes.is_empty())
 }
@@ -164,6 +164,11 @@ pub fn describe(bundle: &Bundle) -> serde_json::Value {
         let models = DetectorKind::PER_WINDOW.map(DetectorKind::name);
         metadata[WINDOWS] =
             serde_json::json!({ "baselines": snapshot.entities(), "models": models });
+    }
+    if let Ok(Some(models)) = pretrained::PretrainedModels::from_bundle(bundle) {
+        let kinds = DetectorKind::PRETRAINED.map(DetectorKind::name);
+        let terms = models.processes.terms();
+        metadata["pretrained"] = serde_json::json!({ "terms": terms, "models": kinds });
     }
     metadata
 }

@@ -4,6 +4,7 @@ use crate::{DataPath, RunningState};
 use actors::detection::ensemble::EnsembleStatus;
 use actors::detection::findings::FindingsStatus;
 use actors::observe::Directory;
+use coordination::features::Feature;
 use domain::DetectorKind;
 use flow_control::breaker::{BreakerMetrics, BreakerState};
 use flow_control::tree::LifecycleStatus;
@@ -54,7 +55,7 @@ impl RunningState {
         }
     }
 
-    /// Returns the status of a detector that scores windows, and runs once per node.
+    /// Returns the status of a detector that follows whole sites, and runs once per node.
     fn voter_status(&self, kind: DetectorKind) -> ModelStatus {
         let path = format!("node/detection/detectors/{}", kind.name());
         let findings = self.directory().read::<FindingsStatus>("node/detection/threats");
@@ -63,7 +64,9 @@ impl RunningState {
             ModelStatus::Disabled
         } else if self.directory().status(&path) != Some(LifecycleStatus::Up) {
             ModelStatus::Down
-        } else if findings.is_some_and(|(status, _)| status.windows.trained_sites > 0) {
+        } else if kind.is_pretrained()
+            || findings.is_some_and(|(status, _)| status.windows.trained_sites > 0)
+        {
             ModelStatus::Available
         } else {
             ModelStatus::Untrained
@@ -103,7 +106,10 @@ impl Reporter for DataPath {
         }
 
         let disabled = running.pipeline.disabled_models.current();
-        let names: Vec<&str> = disabled.iter().map(|kind| kind.name()).collect();
+        // The pretrained models also wait for the end of an upgrade, which has its own warning.
+        let is_upgrading = running.ingest.view.lacks(Feature::PretrainedModels);
+        let by_operator = disabled.iter().filter(|kind| !(is_upgrading && kind.is_pretrained()));
+        let names: Vec<&str> = by_operator.map(|kind| kind.name()).collect();
         if !names.is_empty() {
             let names = names.join(", ");
             warnings.push(format!("models are turned off: {names}; see `watchfire cluster ml`"));
@@ -159,7 +165,8 @@ impl Reporter for DataPath {
         };
 
         let models = DetectorKind::PER_EVENT.map(|kind| (kind, running.model_status(kind)));
-        let voters = DetectorKind::PER_WINDOW.map(|kind| (kind, running.voter_status(kind)));
+        let voters = DetectorKind::PER_WINDOW.into_iter().chain(DetectorKind::PRETRAINED);
+        let voters = voters.map(|kind| (kind, running.voter_status(kind)));
         for (kind, status) in models.into_iter().chain(voters) {
             let available = status == ModelStatus::Available;
             out.models.push(ModelHealth { name: kind.name(), available, status });

@@ -168,6 +168,7 @@ impl TestCluster {
             evict_expired: true,
             models: ModelHost::new(self.bundle.clone()),
             internal_networks: Arc::new(FixedValue::default()),
+            reports_generic_anomalies: false,
             disabled_models: Arc::new(FixedValue::default()),
             learner: None,
             exceptions: Arc::new(FixedValue::default()),

@@ -25,8 +25,8 @@ pub(super) fn required_party_variables(playbook: &Playbook) -> Vec<&'static str>
     PARTY_VARIABLES.into_iter().filter(is_required).collect()
 }
 
-/// Returns the values under which playbooks may act on a party. Only an attacker is an address,
-/// because playbooks block those.
+/// Returns the values under which playbooks may act on a party. A host of the organization is
+/// an address only if it attacks, because playbooks block those.
 pub(super) fn party_variables(party: &Party) -> BTreeMap<&'static str, &str> {
     let name = party.name.as_str();
     let mut values = BTreeMap::new();

@@ -250,6 +250,10 @@ fn decided_by(verdict: &Verdict) -> &'static str {
 }
 
 fn votes(report: &RunReport, example: &Example) -> Markup {
+    if let Some(vote) = crate::words::pretrained_vote(&example.verdict) {
+        return html! { p { (vote) } };
+    }
+
     let threshold = report
         .bundle
         .as_ref()

@@ -134,6 +134,9 @@ pub(super) fn explanation(
 }
 
 fn decision_summary(example: &Example) -> String {
+    if example.verdict.pretrained_detector().is_some() {
+        return "flagged by a pretrained model".into();
+    }
     let votes = example.verdict.votes.iter().filter(|vote| vote.ballot.is_flagged()).count();
     let rules = plural(example.verdict.rules.len() as u64, "rule", "rules");
     match (votes, example.verdict.rules.is_empty()) {

@@ -14,7 +14,7 @@ use models::descriptions::describe_column;
 use pipeline::explanation::{ExplainedVerdict, ModelExplanation};
 use report::graphics::{BaselinePlot, highest_tail};
 use report::words::{
-    MAX_FEATURES, absence, abstention, describe_baseline, describe_observed, odds,
+    MAX_FEATURES, absence, abstention, describe_baseline, describe_observed, odds, pretrained_vote,
 };
 
 /// The number of rules shown expanded, most severe first.
@@ -45,6 +45,10 @@ fn rarity(tail: f32) -> String {
 }
 
 pub fn votes(example: &Example) -> Markup {
+    if let Some(vote) = pretrained_vote(&example.verdict) {
+        return html! { p.note { (vote) } };
+    }
+
     // The bars' scale reaches at least a tail of 4, and 10% beyond the highest vote.
     let top = highest_tail(&example.verdict.votes, 4.0) * 1.1;
 
@@ -255,6 +259,7 @@ pub fn model_details(explained: &ExplainedVerdict) -> Markup {
                 }
             }
             Some(_) => { p.note { "The models alone score this event as benign." } }
+            None if explained.example.verdict.pretrained_detector().is_some() => {}
             None => { p.note { "No small change would have made the event score as benign." } }
         }
 

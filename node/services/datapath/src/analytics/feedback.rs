@@ -121,7 +121,7 @@ impl FeedbackService {
         let store = Arc::clone(&self.store);
         let known = self.run_blocking(move || store.view()?.labels()).await?;
         let mut labels: Labels = known.into_iter().map(|label| (label.finding, label)).collect();
-        self.host.release_windows(labels.values());
+        self.host.set_labels(labels.values());
 
         let mut retries = Retries::new();
         // The ID of the base bundle to which the labels were last applied.
@@ -155,8 +155,7 @@ impl FeedbackService {
             synced = ClassificationVersion::of(&classified);
             let outcome = self.sync_labels(classified, &mut labels, &mut retries).await?;
             if outcome.has_changed {
-                // Windows with a benign label become part of their entity's baseline.
-                self.host.release_windows(labels.values());
+                self.host.set_labels(labels.values());
             }
             has_changed |= outcome.has_changed;
             has_more = outcome.has_more;

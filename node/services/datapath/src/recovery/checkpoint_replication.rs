@@ -236,8 +236,13 @@ impl CheckpointReplicator {
             (StateKind::WorkloadKey, Feature::Activities),
             (StateKind::Activity, Feature::Activities),
             (StateKind::Routine, Feature::Activities),
+            (StateKind::WebScript, Feature::PretrainedModels),
+            (StateKind::WebClient, Feature::PretrainedModels),
         ];
-        let lacking = gated.into_iter().filter(|(_, feature)| self.view.lacks(*feature));
+        let pretrained = StateKind::ALL.into_iter().filter(|kind| kind.is_pretrained());
+        let gated =
+            gated.into_iter().chain(pretrained.map(|kind| (kind, Feature::PretrainedModels)));
+        let lacking = gated.filter(|(_, feature)| self.view.lacks(*feature));
         lacking.map(|(kind, _)| kind as u8).collect()
     }
 

@@ -171,8 +171,11 @@ impl RolloutCore {
                 Ok(bundle) => bundle,
                 Err(error) => return Ok(Err(error.to_string())),
             };
-            // The baselines of hosts and accounts are decoded separately, so test them too.
+            // The window models and the pretrained ones are decoded separately, so test them too.
             if let Err(error) = entities::Snapshot::from_bundle(&bundle) {
+                return Ok(Err(error.to_string()));
+            }
+            if let Err(error) = pretrained::PretrainedModels::from_bundle(&bundle) {
                 return Ok(Err(error.to_string()));
             }
             store_cluster_bundle(&store, &bundle, &bytes, &referenced)?;

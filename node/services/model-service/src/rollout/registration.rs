@@ -60,6 +60,7 @@ impl RolloutCore {
         for (is_used, feature, models) in [
             (bundle.classes.contains_key(&EventClass::Api), Feature::ApiCalls, "API call models"),
             (bundle.windows.is_some(), Feature::WindowModels, "window models"),
+            (bundle.pretrained.is_some(), Feature::PretrainedModels, "pretrained models"),
         ] {
             if is_used && self.deps.view.read(|log| log.supports(feature)) != Some(true) {
                 return Err(rpc::Error::rejected(format!(

@@ -1,0 +1,145 @@
+//! Finds hands-on attacks on Windows by their commands.
+//!
+//! A logistic regression scores each process start. One start says little, because administrators
+//! run the same commands, so the scores are summed over the start's [activity](domain::activity):
+//! its process tree or remote logon. This module calls both a *tree*.
+
+mod model;
+mod terms;
+mod tokens;
+mod training;
+mod tree;
+
+pub use model::{ProcessModel, ScoredStart};
+pub use training::{LabelledStart, train};
+pub(crate) use tree::TreeInputs;
+
+use crate::alert::{Judgment, Outcome};
+use crate::threshold::Thresholds;
+use detection::processor::PlacedStart;
+use detection::summary::summarize;
+use domain::{DetectorKind, Event, EventBatch, FindingClass, MemoryBudget, Severity, SiteId};
+use features::state::{self, StateEntry, StateKind, append_changed, decode_entry};
+use features::table::{StateTable, Table as _};
+use std::f32::consts::LOG10_E;
+use tree::{THRESHOLD, Tree};
+
+/// The trees with a positive score, which take about 500 bytes each.
+const MAX_TREES: usize = 32_768;
+
+/// Follows the trees of all sites of a node.
+pub struct ProcessTrees {
+    /// By the ID of the activity.
+    trees: StateTable<Tree>,
+    thresholds: Thresholds,
+}
+
+impl ProcessTrees {
+    /// `budget` is the accepted number of false incidents per 100 hosts and day.
+    pub fn new(budget: f64, memory: MemoryBudget) -> Self {
+        Self {
+            trees: StateTable::new(memory.scale(MAX_TREES)),
+            thresholds: Thresholds::new(DetectorKind::ProcessTrees, budget, memory),
+        }
+    }
+
+    fn set_site(&mut self, site: SiteId) {
+        self.trees.set_site(site);
+        self.thresholds.set_site(site);
+    }
+
+    /// Adds a start of `batch` to its tree. `scored` is the result of [`ProcessModel::score`],
+    /// and `bundle` the ID of the bundle with the `model`.
+    pub fn add(
+        &mut self,
+        batch: &EventBatch,
+        start: &PlacedStart,
+        scored: Option<&ScoredStart>,
+        model: &ProcessModel,
+        bundle: u64,
+    ) -> Option<Outcome> {
+        self.set_site(batch.site);
+        let event = &batch.events[start.index as usize];
+        let host = event.actor().id().0;
+        self.thresholds.count_host(host, event.time);
+
+        let id = start.trace.activity.0;
+        if let Some(merged) = start.merged.and_then(|from| self.trees.get(from.0)) {
+            let merged = std::mem::take(merged);
+            self.trees.touch_by(id, host).merge(merged);
+        }
+
+        let scored = scored?;
+        let tree = self.trees.touch_by(id, host);
+        let mut inputs = tree.add(scored, model);
+        let score = tree.score();
+        if score < THRESHOLD || !tree.is_novel() {
+            return None;
+        }
+
+        // Forged events must not raise the threshold.
+        let is_first = tree.reported_threshold.is_none();
+        if !event.is_untrusted() {
+            let rise = self.thresholds.record(host, event.time, score - THRESHOLD);
+            inputs.threshold = tree.reported_threshold.unwrap_or(THRESHOLD + rise);
+        }
+        if score < inputs.threshold {
+            return Some(Outcome::signal(event, FindingClass::Execution));
+        }
+        tree.reported_threshold = Some(inputs.threshold);
+
+        let judgment = Judgment {
+            detector: DetectorKind::ProcessTrees,
+            class: FindingClass::Execution,
+            severity: Severity::Medium,
+            score,
+            tail: score * LOG10_E,
+            summary: if is_first { introduce(event, scored, tree) } else { summarize(event) },
+            contributions: tree.contributions(),
+            replay: inputs.to_replay(),
+            bundle,
+        };
+        let mut alert = judgment.into_alert(batch, start.index);
+        alert.is_notable = tree.report(scored.command);
+        alert.trace = Some(start.trace.clone());
+        Some(Outcome::Alert(Box::new(alert)))
+    }
+
+    /// Returns the state that has changed since the last call. The first call returns nothing.
+    pub fn take_changed(&mut self) -> Vec<StateEntry> {
+        let mut entries = Vec::new();
+        append_changed(&mut self.trees, &mut entries);
+        self.thresholds.append_changed(&mut entries);
+        entries
+    }
+
+    /// Restores an entry from a checkpoint, unless it belongs to another model.
+    pub fn restore(&mut self, entry: &StateEntry) -> Result<(), state::Error> {
+        self.set_site(entry.site);
+        if entry.kind()? == StateKind::ProcessTree {
+            let saved = decode_entry(entry)?;
+            self.trees.touch(entry.key).merge(saved);
+        }
+        self.thresholds.restore(entry)
+    }
+
+    /// Drops the remembered commands that are to be erased.
+    pub fn forget(&mut self, is_erased: impl Fn(&str) -> bool) {
+        for leader in self.trees.values_mut().flat_map(|tree| &mut tree.leaders) {
+            if is_erased(&leader.description) {
+                leader.description.clear();
+            }
+        }
+    }
+}
+
+/// Summarizes the first alert on a tree, together with the earlier commands that led to it.
+fn introduce(event: &Event, start: &ScoredStart, tree: &Tree) -> String {
+    let descriptions = tree.leaders.iter().map(|leader| leader.description.as_str());
+    let earlier: Vec<&str> =
+        descriptions.filter(|text| !text.is_empty() && *text != start.description).collect();
+    if earlier.is_empty() {
+        return summarize(event);
+    }
+    format!("{}; after {}", summarize(event), earlier.join("; "))
+}
