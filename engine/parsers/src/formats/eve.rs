@@ -221,6 +221,13 @@ fn dns(record: &mut FieldExtractor) -> Dns {
         dns.answers = answers.iter().filter_map(|answer| answer.member("rdata")?.text()).collect();
     } else if let Some(answer) = record.text("dns.rdata") {
         dns.answers.push(answer);
+    } else {
+        // The format `grouped` lists the answers by their type.
+        for name in ["dns.grouped.A", "dns.grouped.AAAA"] {
+            if let Some(Value::List(addresses)) = record.peek(name) {
+                dns.answers.extend(addresses.iter().filter_map(Value::text));
+            }
+        }
     }
     dns.rejected = dns.rcode.as_ref().map(|code| code == "REFUSED");
     dns
