@@ -67,7 +67,10 @@
 - rule: 'Request to a script that has one client'
   fires:
     - {window: {web.script_clients: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 512'}
+    - {window: {web.script_clients: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "GET /a.php?x=ls+-l HTTP/1.1" 200 512'}
   quiet:
+    - {window: {web.script_clients: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "GET /a.php?t=17 HTTP/1.1" 200 512'}
+    - {window: {web.script_clients: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "GET /a.php?t=a+b HTTP/1.1" 200 512 "-" "Googlebot/2.1"'}
     - {window: {web.script_clients: 3}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 512'}
     - {window: {web.script_clients: 1, web.script_linked: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 512'}
     - {window: {web.script_clients: 1, web.client_assets: 1}, record: '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "POST /a.php HTTP/1.1" 200 512'}

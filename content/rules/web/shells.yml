@@ -255,8 +255,11 @@ detection:
     window.web.client_assets: 0
   input_posted:
     method: POST
-  input_query:
-    cs-uri-query|contains: '='
+  input_query: # a command, a path or encoded data, and not the number or name of a page
+    uri_decoded|re: '[?&][^&=]*=[^&]*([ /\\;|]|[A-Za-z0-9]{24})'
+  filter_crawler:
+    method: GET
+    user_agent|re: '(?i)bot\b|crawl|spider|slurp'
   filter_authenticated:
     user|exists: true
   filter_interface: # entry points, and the scripts that programs call
