@@ -96,8 +96,8 @@ fn summarize_action(event: &Event) -> String {
             flow.protocol.name(),
             or_dash(&flow.service),
             flow.state.name(),
-            flow.orig_bytes.unwrap_or(0),
-            flow.resp_bytes.unwrap_or(0)
+            flow.sent().unwrap_or(0),
+            flow.received().unwrap_or(0)
         ),
         Body::Http(http) => summarize_request(event, http),
         Body::Dns(dns) => format!(
