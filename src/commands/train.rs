@@ -54,6 +54,10 @@ pub struct Arguments {
 pub async fn run(arguments: Arguments) -> Result<()> {
     let pretrained = arguments.processes.models()?;
     let (bundle, events) = if arguments.paths.is_empty() {
+        eprintln!(
+            "watchfire: the models of single events stay off while this bundle is in use; pass \
+             known-good logs to train them too"
+        );
         (Bundle::new(arguments.version, arguments.seed, "a table of commands", BTreeMap::new())?, 0)
     } else {
         train_on_logs(&arguments).await?

@@ -157,7 +157,48 @@ fn firewall_log_is_judged_beside_a_resolver_log() {
     for resolver in [dnsmasq, route53] {
         assert_eq!(severities(&[&firewall, &resolver("45.8.0.1")]), ["Medium"]);
         assert_eq!(severities(&[&firewall, &resolver(SERVER)]), [""; 0]);
+
+        let began_earlier = firewall.replace("duration=1", "duration=7200");
+        assert_eq!(severities(&[&began_earlier, &resolver("45.8.0.1")]), [""; 0]);
     }
+}
+
+#[test]
+fn suricata_flow_counts_if_it_began_within_the_log() {
+    let log = |client_flags: &str| {
+        let answer = json!({
+            "timestamp": "2026-01-05T08:00:00Z", "event_type": "dns", "src_ip": "10.0.0.7",
+            "dest_ip": "10.0.0.1", "dest_port": 53, "proto": "UDP",
+            "dns": {"type": "answer", "rrname": "a.example.com", "grouped": {"A": ["45.8.0.1"]}},
+        });
+        let flow = json!({
+            "timestamp": "2026-01-05T08:05:00Z", "event_type": "flow", "src_ip": "10.0.0.7",
+            "src_port": 50_001, "dest_ip": SERVER, "dest_port": 12_432, "proto": "TCP",
+            "flow": {"pkts_toserver": 400, "pkts_toclient": 9, "bytes_toserver": 540_000,
+                     "bytes_toclient": 900, "state": "closed"},
+            "tcp": {"tcp_flags_ts": client_flags, "tcp_flags_tc": client_flags},
+        });
+        format!("{answer}\n{flow}\n")
+    };
+    assert_eq!(severities(&[&log("1b")]), ["Medium"]);
+    assert_eq!(severities(&[&log("18")]), [""; 0]);
+}
+
+#[test]
+fn label_on_a_busy_host_hides_no_other_attack() {
+    let temp = tempdir();
+    let dir = temp.path();
+    let peers = (1..200).map(|n| flow(n, "10.0.0.7", (&format!("91.201.{n}.4"), 6_881), 90_000));
+    let log = lookup(0, "10.0.0.7", "45.8.0.1") + &peers.collect::<String>();
+    fs::write(dir.join("zeek.log"), log + &upload(300, "10.0.0.8", SERVER)).unwrap();
+    let incident = |host: &str| {
+        let summary = json(dir, &["detect", "zeek.log", "--no-built-in-rules", "--json"]);
+        items(&summary["incidents"]).find(|own| own["entity"] == host).unwrap().clone()
+    };
+
+    let finding = incident("10.0.0.7")["findings"][0].as_str().unwrap().to_owned();
+    run_line(dir, &format!("label {finding} fp --state"));
+    assert_eq!(incident("10.0.0.8")["severity"], "Medium");
 }
 
 #[test]
@@ -185,7 +226,11 @@ fn infected_host_that_moves_to_one_other_host_is_reported() {
     let log = upload(0, "10.0.0.7", SERVER) + &flow(60, "10.0.0.7", ("10.0.0.9", 445), 90_000);
     let with_call = log.clone() + &zeek("dce_rpc", 61, "10.0.0.7", ("10.0.0.9", 445), call);
 
-    for (log, role) in [(log, "target"), (with_call, "victim")] {
+    let shares = ["10.0.0.3", "10.0.0.4"].map(|host| flow(0, host, ("10.0.0.9", 445), 900));
+    let desktop = flow(60, "10.0.0.7", ("10.0.0.9", 3_389), 90_000);
+    let to_file_server = shares.concat() + &upload(0, "10.0.0.7", SERVER) + &desktop;
+
+    for (log, role) in [(log, "target"), (to_file_server, "target"), (with_call, "victim")] {
         let all = Value::from(incidents(&[&log], &[]));
         let parties = &only_incident(&all)["parties"];
         let next = items(parties).find(|party| party["name"] == "10.0.0.9").unwrap();
@@ -225,6 +270,10 @@ fn commands_add_up_only_within_a_tree_and_once_per_program() {
     let apart = (0..).zip(SURVEY).map(|(secs, command)| start(secs, "ws14", EXPLORER, command));
     assert_eq!(severities(&[&apart.collect::<String>()]), [""; 0]);
 
+    let chain = [r"C:\Tools\agent.exe", "cmd.exe /c net user", "net.exe user", "net1.exe user"];
+    let starts = (0..).zip(chain.windows(2)).map(|(secs, own)| start(secs, "ws14", own[0], own[1]));
+    assert_eq!(severities(&[&starts.collect::<String>()]), [""; 0], "one command");
+
     let pings: Vec<String> = (1..50).map(|host| format!("ping.exe 10.0.0.{host}")).collect();
     let pings: Vec<&str> = pings.iter().map(String::as_str).collect();
     assert_eq!(severities(&[&shell(0, "ws14", &pings)]), [""; 0]);
@@ -249,9 +298,11 @@ fn training_is_reproducible_and_its_bundle_replaces_the_built_in_model() {
     for (label, commands) in
         [("ordinary", SURVEY), ("attack", ["a.exe", "b.exe", "c.exe", "d.exe"])]
     {
-        for (command, switch) in commands.iter().flat_map(|own| [(own, "/x"), (own, "/y")]) {
+        for (command, switch) in
+            commands.iter().flat_map(|own| ('a'..='z').map(move |switch| (own, switch)))
+        {
             let image = command.split(' ').next().unwrap();
-            table += &format!("desk,{label},,{image},{command} {switch}\n");
+            table += &format!("desk,{label},,{image},{command} /{switch}\n");
         }
     }
     fs::write(dir.join("table.csv"), table).unwrap();
@@ -268,6 +319,10 @@ fn training_is_reproducible_and_its_bundle_replaces_the_built_in_model() {
     let without = "train --process-table table.csv --without-source dsk --out third.model";
     let error = try_run(dir, &without.split(' ').collect::<Vec<_>>()).unwrap_err();
     assert!(error.contains("dsk"), "{error}");
+
+    fs::write(dir.join("two.csv"), "label,image,command\nattack,a,a\nordinary,b,b\n").unwrap();
+    let error = try_run(dir, &["train", "--process-table", "two.csv", "--out", "m"]).unwrap_err();
+    assert!(error.contains("add more attacks"), "{error}");
 }
 
 #[test]

@@ -34,6 +34,14 @@ impl Activities {
         trace
     }
 
+    /// Returns whether an activity is confirmed, and has a match of at least medium severity.
+    pub fn is_serious(&self, site: SiteId, id: ActivityId) -> bool {
+        self.get(site, id).is_some_and(|activity| {
+            activity.is_confirmed()
+                && activity.evidence.iter().any(|own| own.severity >= Severity::Medium)
+        })
+    }
+
     /// Records a placed event that is in no finding. `describe` is called only if it is new.
     pub fn add_plain_step(&mut self, placement: Placement, describe: impl FnOnce() -> Match) {
         let Placement { site, trace, step: Some(id), is_change, .. } = placement else { return };

@@ -394,8 +394,10 @@ impl VerdictProcessor {
             let finding = membership.map(|membership| membership.finding);
             let merged = placement.as_ref().and_then(|placement| placement.merged);
             let trace = self.add_evidence(finding, event, placement, weighed.as_ref());
-            if let Some(trace) = &trace {
-                finalized.note_start(event, row, trace, merged);
+            if let Some(trace) = &trace
+                && self.is_undecided_start(site, event, trace)
+            {
+                finalized.starts.push(PlacedStart { index: row, trace: trace.clone(), merged });
             }
             self.note_match(features, reported, membership, trace, finalized);
             return;
@@ -405,7 +407,10 @@ impl VerdictProcessor {
             self.note_match(features, reported, None, None, finalized);
         }
         if let Some(placement) = placement {
-            finalized.note_start(event, row, placement.trace(), placement.merged);
+            if self.is_undecided_start(site, event, placement.trace()) {
+                let trace = placement.trace().clone();
+                finalized.starts.push(PlacedStart { index: row, trace, merged: placement.merged });
+            }
             self.add_plain_step(placement, &features.batch, row);
         }
     }

@@ -24,7 +24,7 @@ use domain::{
     Timestamp,
 };
 use features::state::StateEntry;
-use sighting::{Connection, Sighting, address_key};
+use sighting::{Connection, Sighting};
 use state::Suspicion;
 use std::collections::{BTreeMap, VecDeque};
 use std::f32::consts::LOG10_2;
@@ -203,6 +203,10 @@ impl Destinations {
         let connection = &candidate.connection;
         let event = candidate.event();
         let is_new = self.tables.record_score(connection, inputs.traits);
+        if model.is_benign(&inputs) {
+            // Its traits stay out of the site's counts, so that a label excuses no other server.
+            return None;
+        }
         if score < THRESHOLD {
             self.tables.learn(connection);
             return None;
@@ -219,7 +223,7 @@ impl Destinations {
             return Some(Outcome::signal(event, class));
         }
 
-        let address = address_key(connection.address);
+        let address = connection.server();
         let earlier = self.tables.client(connection.client).suspicion_at(event.time);
         let is_strong = score >= inputs.threshold + MEDIUM_MARGIN
             || earlier.is_some_and(|earlier| earlier.is_strong || earlier.address != address);

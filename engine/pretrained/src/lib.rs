@@ -34,4 +34,6 @@ pub enum Error {
     Weights(usize),
     #[error("the table needs both attacks and ordinary commands")]
     OneClass,
+    #[error("no command of the table scores high enough to be reported; add more attacks")]
+    TooWeak,
 }

@@ -1,8 +1,9 @@
 //! Raises a model's threshold at a site where it would report more hosts than the budget allows.
 //!
 //! The false alarm rate of a pretrained model on a fleet is unknown. Each site therefore counts the
-//! highest score of each host and day, its *peak*, for a week. The *rise* is the least amount by
-//! which the threshold must grow so that those peaks fit into the incident budget.
+//! highest recent score of each host, its *peak*, for a week. The *rise* is the least amount by
+//! which the threshold must grow so that those peaks fit into the incident budget. A host has only
+//! one peak, so a long intrusion does not hide itself.
 
 use domain::entropy::mix64;
 use domain::{DetectorKind, MemoryBudget, SiteId, Timestamp};
@@ -30,15 +31,17 @@ const MIN_ALLOWED_PEAKS: f64 = 6.0;
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct HostPeak {
+    /// The latest day on which the host was counted.
     day: Option<i64>,
-    step: Option<u8>,
+    /// The day and step of its peak.
+    peak: Option<(i64, u8)>,
 }
 
 impl Checkpointed for HostPeak {
     const KIND: StateKind = StateKind::HostPeak;
 
     fn is_valid(&self) -> bool {
-        self.step.is_none_or(|step| usize::from(step) < STEPS)
+        self.peak.is_none_or(|(_, step)| usize::from(step) < STEPS)
     }
 }
 
@@ -64,6 +67,14 @@ impl SitePeaks {
             *peaks = DayPeaks { day, ..DayPeaks::default() };
         }
         peaks
+    }
+
+    /// Removes a peak, unless its day has left the week.
+    fn withdraw(&mut self, day: i64, step: u8) {
+        if let Some(peaks) = self.0.iter_mut().find(|peaks| peaks.day == day) {
+            let count = &mut peaks.hosts_by_step[usize::from(step)];
+            *count = count.saturating_sub(1);
+        }
     }
 
     /// Returns the rise on `day`, under a `budget` of false incidents per 100 hosts and day.
@@ -116,28 +127,30 @@ impl Thresholds {
             return;
         }
 
-        *self.hosts.touch_by(key, host) = HostPeak { day: Some(day), step: None };
+        self.hosts.touch_by(key, host).day = Some(day);
         let peaks = self.sites.touch_by(self.key(0), 0).of_day(day);
         peaks.hosts = peaks.hosts.saturating_add(1);
     }
 
     /// Records a score that lies `margin` above the model's threshold, and returns the rise that
-    /// applies to it. The host's own peak of that day does not count against it.
+    /// applies to it. The host's own peak does not count against it.
     pub fn record(&mut self, host: u64, time: Timestamp, margin: f32) -> f32 {
         self.count_host(host, time);
         let day = day(time);
         let site_key = self.key(0);
-        let peak = self.hosts.touch_by(self.key(host), host);
+        let own = self.hosts.touch_by(self.key(host), host);
         let site = self.sites.touch_by(site_key, 0);
 
-        if let Some(earlier) = peak.step {
-            let count = &mut site.of_day(day).hosts_by_step[usize::from(earlier)];
-            *count = count.saturating_sub(1);
+        let mut step = (margin as u8).min(STEPS as u8 - 1);
+        if let Some((earlier_day, earlier_step)) = own.peak {
+            site.withdraw(earlier_day, earlier_step);
+            if earlier_day == day {
+                step = step.max(earlier_step);
+            }
         }
         let rise = site.rise(day, self.budget);
 
-        let step = (margin as u8).min(STEPS as u8 - 1).max(peak.step.unwrap_or(0));
-        peak.step = Some(step);
+        own.peak = Some((day, step));
         let count = &mut site.of_day(day).hosts_by_step[usize::from(step)];
         *count = count.saturating_add(1);
         rise
@@ -194,12 +207,12 @@ mod tests {
     }
 
     #[test]
-    fn one_host_cannot_raise_the_threshold_in_a_day() {
+    fn one_host_cannot_raise_the_threshold() {
         let mut thresholds = fleet(1);
-        for _ in 0..100 {
-            assert_eq!(reported(&mut thresholds, 1, 0, 12.0), 1);
+        for hour in 0..200 {
+            assert_eq!(reported(&mut thresholds, 1, hour / 24, 12.0), 1);
         }
-        assert_eq!(reported(&mut thresholds, 1, 0, 0.0), 1);
+        assert_eq!(reported(&mut thresholds, 2, 8, 0.0), 2);
     }
 
     #[test]

@@ -33,8 +33,8 @@ pub(super) struct WeighedVerdict {
     weight: Weight,
 }
 
-/// A process start on Windows in an activity that no rule has confirmed. The story of a confirmed
-/// one shows its commands anyway.
+/// A process start on Windows, unless the rules have already confirmed its activity as serious. The
+/// story of such an activity shows its commands anyway.
 #[derive(Clone, Debug)]
 pub struct PlacedStart {
     /// The index of the event in the batch, which may join several.
@@ -44,23 +44,14 @@ pub struct PlacedStart {
     pub merged: Option<ActivityId>,
 }
 
-impl FinalizedBatch {
-    #[inline]
-    pub(super) fn note_start(
-        &mut self,
-        event: &Event,
-        index: u32,
-        trace: &Trace,
-        merged: Option<ActivityId>,
-    ) {
-        let is_start = matches!(trace.action, Action::Command { .. });
-        if is_start && !trace.is_confirmed && event.origin.product == "windows" {
-            self.starts.push(PlacedStart { index, trace: trace.clone(), merged });
-        }
-    }
-}
-
 impl VerdictProcessor {
+    #[inline]
+    pub(super) fn is_undecided_start(&self, site: SiteId, event: &Event, trace: &Trace) -> bool {
+        matches!(trace.action, Action::Command { .. })
+            && event.origin.product == "windows"
+            && !(trace.is_confirmed && self.activities.is_serious(site, trace.activity))
+    }
+
     /// Sizes the tables of activities and routines, which must still be empty.
     pub fn limit_memory(&mut self, memory: MemoryBudget) {
         self.activities = Activities::within(memory);

@@ -70,8 +70,13 @@ impl DestinationModel {
         (count / (inputs.total + PRIOR_DESTINATIONS)).clamp(prior / MAX_FACTOR, 1.0)
     }
 
+    /// Returns whether an analyst has labelled the service as a false positive.
+    pub(crate) fn is_benign(&self, inputs: &DestinationInputs) -> bool {
+        self.benign.contains(&inputs.service)
+    }
+
     pub fn score(&self, inputs: &DestinationInputs) -> f32 {
-        if self.benign.contains(&inputs.service) {
+        if self.is_benign(inputs) {
             return 0.0;
         }
         inputs.traits.iter().map(|own| -self.frequency(own, inputs).log2()).sum()
@@ -80,15 +85,11 @@ impl DestinationModel {
     /// Returns each trait's share of the score, the greatest first.
     pub(crate) fn contributions(&self, inputs: &DestinationInputs) -> Vec<Contribution> {
         let score = self.score(inputs);
-        let contribution = |own: Trait| {
-            let frequency = self.frequency(own, inputs);
-            Contribution {
-                feature: "trait".into(),
-                share: -frequency.log2() / score,
-                observed: own.description().into(),
-                frequency: Some(frequency),
-                ..Contribution::default()
-            }
+        let contribution = |own: Trait| Contribution {
+            feature: "trait".into(),
+            share: -self.frequency(own, inputs).log2() / score,
+            observed: own.description().into(),
+            ..Contribution::default()
         };
 
         let mut all: Vec<Contribution> = inputs.traits.iter().map(contribution).collect();

@@ -30,8 +30,12 @@ const WELL_KNOWN_ADDRESSES: [[u8; 4]; 9] = [
     [208, 67, 222, 222],
 ];
 
+const SMB_PORT: u16 = 445;
+
+const TCP_SYN: u8 = 0x02;
+
 /// SSH, SMB, Remote Desktop and WinRM.
-const ADMINISTRATION_PORTS: [u16; 5] = [22, 445, 3_389, 5_985, 5_986];
+const ADMINISTRATION_PORTS: [u16; 5] = [22, SMB_PORT, 3_389, 5_985, 5_986];
 
 /// Parts of the user agents of scripts and HTTP libraries, in lower case.
 const SCRIPTED_AGENTS: [&str; 12] = [
@@ -106,6 +110,8 @@ pub(super) struct Connection {
     pub is_named: bool,
     /// The bytes sent and received, if the event is a whole flow.
     pub bytes: Option<(u64, u64)>,
+    /// The time by which the connection may have begun before its event, in seconds.
+    pub age_secs: f64,
     /// The hash of the ID of the server's certificate, or of the file that it sent.
     pub object: Option<u64>,
 }
@@ -115,9 +121,11 @@ impl Sighting {
     pub fn of(event: &Event) -> Option<Self> {
         let connection = match &event.body {
             Body::Dns(dns) => return Lookup::of_dns(event, dns).map(Self::Lookup),
-            Body::Flow(flow) if is_established(flow) => {
+            Body::Flow(flow) if is_established(event, flow) => {
                 let bytes = (flow.sent().unwrap_or(0), flow.received().unwrap_or(0));
-                Connection { bytes: Some(bytes), ..Connection::of(event)? }
+                // Firewalls log a connection when it ends.
+                let age_secs = flow.duration.filter(|_| !is_from_sensor(event)).unwrap_or(0.0);
+                Connection { bytes: Some(bytes), age_secs, ..Connection::of(event)? }
             }
             Body::Http(http) if !event.is_from_access_log() => {
                 Connection::of(event)?.with_request(event, http)
@@ -161,11 +169,15 @@ impl Sighting {
 
 /// Returns whether a flow was answered, and began within the log. The lookup for one that began
 /// earlier is missing.
-fn is_established(flow: &Flow) -> bool {
-    flow.protocol == Protocol::Tcp
-        && !flow.is_failed()
-        && flow.received() != Some(0)
-        && flow.history.as_ref().is_none_or(|history| history.contains('S'))
+fn is_established(event: &Event, flow: &Flow) -> bool {
+    // Zeek's history has an `S` for the client's SYN, and Suricata logs the flags in hexadecimal.
+    let has_syn = || match &flow.history {
+        Some(history) => history.contains('S'),
+        None => text(event, "tcp.tcp_flags_ts")
+            .and_then(|flags| u8::from_str_radix(flags, 16).ok())
+            .is_none_or(|flags| flags & TCP_SYN != 0),
+    };
+    flow.protocol == Protocol::Tcp && !flow.is_failed() && flow.received() != Some(0) && has_syn()
 }
 
 impl Connection {
@@ -196,6 +208,7 @@ impl Connection {
             traits,
             is_named: WELL_KNOWN_ADDRESSES.iter().any(is_well_known),
             bytes: None,
+            age_secs: 0.0,
             object: None,
         })
     }
@@ -207,7 +220,7 @@ impl Connection {
         let has_name = has_server_name(event);
         self.is_named |= has_name || agent.is_some_and(|agent| agent.starts_with(UPDATE_AGENT));
 
-        let is_complete = logs_every_header(event);
+        let is_complete = is_from_sensor(event);
         let is_post = matches!(method, "POST" | "PUT") && http.referrer.is_none();
         let is_scripted = agent.map_or(is_complete, |agent| contains_any(agent, &SCRIPTED_AGENTS));
         self.traits.add_if(Trait::NoServerName, !has_name && (is_complete || http.host.is_some()));
@@ -232,7 +245,7 @@ impl Connection {
             None => tls.established != Some(false),
         };
         let is_self_signed = tls.subject.is_some() && tls.subject == tls.issuer;
-        self.traits.add_if(Trait::NoServerName, !has_name && has_hello && logs_every_header(event));
+        self.traits.add_if(Trait::NoServerName, !has_name && has_hello && is_from_sensor(event));
         self.traits.add_if(Trait::SelfSigned, is_self_signed);
 
         let chain = text(event, "cert_chain_fps").or_else(|| text(event, "cert_chain_fuids"));
@@ -249,6 +262,16 @@ impl Connection {
         self.is_named |= is_one_of(&BROWSERS) && !is_temporary;
         self.traits.add_if(Trait::UnusualProcess, is_temporary || is_one_of(&SCRIPT_HOSTS));
         self
+    }
+
+    /// Returns the key under which the server's hosts are counted. Many hosts use the file shares
+    /// of a server that few log on to, so each other port of an internal one has its own key.
+    pub fn server(&self) -> u64 {
+        let address = address_key(self.address);
+        if self.is_internal && self.port != SMB_PORT {
+            return mix64(address ^ u64::from(self.port));
+        }
+        address
     }
 
     /// Returns the key of the host's traffic to this address and port.
@@ -291,8 +314,8 @@ fn flag(event: &Event, name: &str) -> Option<bool> {
     }
 }
 
-/// Returns whether a header that the record lacks was missing on the wire. Firewalls log only some.
-fn logs_every_header(event: &Event) -> bool {
+/// Returns whether the log has every header that was on the wire. Firewalls log only some.
+fn is_from_sensor(event: &Event) -> bool {
     matches!(event.origin.product.as_str(), "zeek" | "suricata")
 }
 

@@ -20,6 +20,10 @@ const REPEATED_FLOWS: u8 = 60;
 /// The number of destinations at which a site's counts are halved, so that old traffic fades.
 const MAX_COUNTED: u32 = 50_000;
 
+/// The contacts of one host and day whose traits the site learns. One host with peer-to-peer
+/// software would otherwise make every trait common.
+const MAX_TAUGHT_PER_DAY: u8 = 10;
+
 /// The time for which a DNS answer shows that lookups are logged, and for which a reported host
 /// stays suspicious, in seconds.
 pub(super) const DAY_SECS: f64 = 86_400.0;
@@ -65,6 +69,8 @@ pub(super) struct Suspicion {
 pub(super) struct Client {
     pub lookups: LookupPeriod,
     pub suspicion: Option<Suspicion>,
+    /// The latest day on which the site has learned traits from it, and of how many contacts.
+    taught: (i64, u8),
 }
 
 impl Checkpointed for Client {
@@ -72,6 +78,14 @@ impl Checkpointed for Client {
 }
 
 impl Client {
+    /// Returns whether the site may learn the traits of another contact that began at `time`.
+    pub fn admit_lesson(&mut self, time: Timestamp) -> bool {
+        let day = time.hour().div_euclid(24);
+        let count = if day > self.taught.0 { 0 } else { self.taught.1 };
+        self.taught = (day.max(self.taught.0), count.saturating_add(1));
+        count < MAX_TAUGHT_PER_DAY
+    }
+
     pub fn suspicion_at(&self, time: Timestamp) -> Option<Suspicion> {
         self.suspicion.filter(|suspicion| time.since(suspicion.time).abs() <= DAY_SECS)
     }
@@ -112,6 +126,8 @@ pub(super) struct Contact {
     pub traits: Traits,
     /// The traits that the site's counts include.
     pub counted: Traits,
+    /// Whether the site may count its traits, once it has any.
+    pub is_admitted: Option<bool>,
     /// The traits at the latest score.
     pub scored: Traits,
     pub reported_at: Option<Timestamp>,

@@ -107,7 +107,7 @@ impl Tables {
 
     /// Adds a connection to its contact, and returns whether that has become a candidate.
     pub fn add_connection(&mut self, connection: &Connection, time: Timestamp) -> bool {
-        let address = self.edit_address(address_key(connection.address), |address| {
+        let address = self.edit_address(connection.server(), |address| {
             address.add_host(connection.client);
             address.is_named |= connection.is_named;
         });
@@ -145,7 +145,7 @@ impl Tables {
     }
 
     fn open_contact(&mut self, connection: &Connection, time: Timestamp) -> Contact {
-        let mut contact = Contact::new(time);
+        let mut contact = Contact::new(time.plus_secs(-connection.age_secs));
         if connection.is_internal {
             let suspicion = self.client(connection.client).suspicion_at(time);
             let is_suspicious = suspicion.is_some_and(|own| own.is_strong && own.time <= time);
@@ -173,6 +173,13 @@ impl Tables {
 
     /// Makes `traits` the contact's share of the site's counts.
     fn count(&mut self, connection: &Connection, contact: &mut Contact, traits: Traits) {
+        if contact.is_admitted.is_none() && !traits.is_empty() {
+            let client = self.clients.touch(connection.client);
+            contact.is_admitted = Some(client.admit_lesson(contact.first));
+        }
+        if contact.is_admitted != Some(true) {
+            return;
+        }
         let before = std::mem::replace(&mut contact.counted, traits);
         if before == traits {
             return;
@@ -182,7 +189,7 @@ impl Tables {
         let unnamed = Traits::from(Trait::Unnamed);
         let mut change =
             i8::from(traits.has(Trait::Unnamed)) - i8::from(before.has(Trait::Unnamed));
-        self.edit_address(address_key(connection.address), |address| {
+        self.edit_address(connection.server(), |address| {
             match address.counted_unnamed.checked_add_signed(change) {
                 Some(count) => address.counted_unnamed = count,
                 None => change = 0,
@@ -198,7 +205,7 @@ impl Tables {
     /// Returns a contact with its present traits.
     fn find(&self, connection: &Connection) -> Option<(Contact, Traits)> {
         let contact = *self.contacts.peek(connection.contact())?;
-        let address = *self.addresses.peek(address_key(connection.address))?;
+        let address = *self.addresses.peek(connection.server())?;
         Some((contact, self.traits_of(connection, &contact, address)))
     }
 

@@ -87,17 +87,27 @@ impl Terms {
         self.context.iter().cloned()
     }
 
-    pub fn program(&self) -> u64 {
-        word_key(&self.words[0])
+    /// Returns the words without a shell that only passes them on, as in `cmd /c whoami`.
+    fn own_words(&self) -> &[Text] {
+        match &self.words[..] {
+            [shell, switch, rest @ ..] if shell == "cmd" && switch == "-c" && !rest.is_empty() => {
+                rest
+            }
+            words => words,
+        }
     }
 
-    /// Returns a hash of the words. It is the same for `cmd /c whoami` and for `whoami`.
+    /// Returns a hash of the program that does the work. `net` passes its commands on to `net1`.
+    pub fn program(&self) -> u64 {
+        match self.own_words()[0].as_str() {
+            "net0" => word_key("net"),
+            program => word_key(program),
+        }
+    }
+
+    /// Returns a hash of that program and its arguments.
     pub fn command(&self) -> u64 {
-        let words = match &self.words[..] {
-            [shell, switch, rest @ ..] if shell == "cmd" && switch == "-c" => rest,
-            words => words,
-        };
-        words.iter().map(|word| word_key(word)).fold(0, pair_key)
+        self.own_words()[1..].iter().map(|word| word_key(word)).fold(self.program(), pair_key)
     }
 }
 

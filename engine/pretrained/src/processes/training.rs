@@ -2,6 +2,7 @@
 
 use super::model::INTERCEPT;
 use super::terms::{TermKeys, Terms, term_key};
+use super::tree::MIN_NOVEL_SCORE;
 use crate::Error;
 use domain::event::Process;
 use fitting::sparse::{SparseLogistic, SparseRow};
@@ -45,6 +46,15 @@ pub fn train(starts: &[LabelledStart<'_>]) -> Result<String, Error> {
     };
     let rows: Vec<SparseRow> = distinct.into_iter().map(row).collect();
     let model = SparseLogistic::fit(&rows, columns.len(), COST).ok_or(Error::OneClass)?;
+
+    let log_odds = |row: &SparseRow| {
+        let terms =
+            row.cells.iter().map(|(column, value)| model.weights[*column] * f64::from(*value));
+        model.intercept + terms.sum::<f64>()
+    };
+    if rows.iter().all(|row| log_odds(row) < f64::from(MIN_NOVEL_SCORE)) {
+        return Err(Error::TooWeak);
+    }
 
     let weights: BTreeMap<String, f64> = names.into_values().zip(model.weights).collect();
     let lines = weights.iter().map(|(name, weight)| format!("{name}\t{weight:.3}\n"));

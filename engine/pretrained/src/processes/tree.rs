@@ -14,13 +14,13 @@ const MAX_LEADERS: usize = 5;
 /// The commands that a tree remembers as reported.
 const MAX_REPORTED: usize = 64;
 
-/// The score of a tree that is reported.
-pub(super) const THRESHOLD: f32 = 10.0;
+/// The score of a tree that is reported. It lies just above the ordinary trees of the real logs.
+pub(super) const THRESHOLD: f32 = 10.5;
 
 /// The score that one command without a benign label must have. A tree at the threshold has such a
 /// command, unless it is labelled. Labelled commands still count in the sum, so that a label on
 /// `whoami` in an inventory script does not excuse it in an attack.
-const MIN_NOVEL_SCORE: f32 = THRESHOLD / MAX_LEADERS as f32;
+pub(super) const MIN_NOVEL_SCORE: f32 = THRESHOLD / MAX_LEADERS as f32;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Leader {

@@ -107,7 +107,9 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
         VerdictSource::Ml if verdict.votes.iter().filter(is_positive).count() < 2 => "rules",
         VerdictSource::Ml => "the detectors",
     };
-    if verdict.is_supported_by_models() {
+    if verdict.pretrained_detector().is_some() {
+        writeln!(out, "  decided by {decider}, bundle {:016x}", verdict.bundle)?;
+    } else if verdict.is_supported_by_models() {
         writeln!(
             out,
             "  decided by {decider}, score {:.2}, bundle {:016x}",
@@ -129,7 +131,13 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
         writeln!(out, "    rule       {} [{}]", hit.title, fields.join(", "))?;
     }
     for contribution in example.relevant_contributions() {
-        write_contribution(out, contribution)?;
+        match verdict.votes[0] {
+            Vote { detector, ballot: Ballot::Voted { score, .. } } if detector.is_pretrained() => {
+                let addend = contribution.share * score;
+                writeln!(out, "    {addend:>+5.1} {}", visible(&contribution.observed))?;
+            }
+            _ => write_contribution(out, contribution)?,
+        }
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ use crate::story::steps_json;
 use crate::timeline::{TimelineStep, highlights, steps, time_json, without_repeats};
 use crate::{IncidentEvidence, RunReport};
 use domain::evidence::matched_rules;
-use domain::{Example, Incident, Severity};
+use domain::{DetectorKind, Example, Incident, Severity};
 use features::first_seen::facts::FirstSeen;
 use formatting::{number, plural, span, visible};
 use incidents::story::Story;
@@ -181,6 +181,8 @@ fn show_timeline(page: &mut TextPage, examples: &[Example]) {
         page.field("", &format!("({} of {} steps)", shown.len(), steps.len()));
     }
 
+    show_worst_commands(page, examples);
+
     let mut rules = matched_rules(examples);
     // Informational rules only feed correlations, and a single rule adds little to the title.
     rules.retain(|rule| rule.hit.severity >= Severity::Low);
@@ -191,6 +193,19 @@ fn show_timeline(page: &mut TextPage, examples: &[Example]) {
         if !rules.is_empty() {
             page.field(name, &rules.iter().map(rule_name).collect::<Vec<_>>().join(" · "));
         }
+    }
+}
+
+/// Lists the commands that make up the highest score of a process tree, with their strongest terms.
+fn show_worst_commands(page: &mut TextPage, examples: &[Example]) {
+    let trees = (examples.iter()).filter(|example| {
+        example.verdict.pretrained_detector() == Some(DetectorKind::ProcessTrees)
+    });
+    let Some(worst) = trees.max_by(|a, b| a.verdict.score.total_cmp(&b.verdict.score)) else {
+        return;
+    };
+    for (index, command) in worst.contributions.iter().enumerate() {
+        page.field(if index == 0 { "commands" } else { "" }, &visible(&command.observed));
     }
 }
 
