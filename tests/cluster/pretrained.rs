@@ -280,6 +280,21 @@ fn commands_add_up_only_within_a_tree_and_once_per_program() {
 }
 
 #[test]
+fn script_of_a_fleet_raises_the_threshold_and_is_counted() {
+    let temp = tempdir();
+    let dir = temp.path();
+    let mut log: String = (0..40).map(|n| shell(n * 10, &format!("ws{n}"), &SURVEY)).collect();
+    log += &shell(500, "fs2", &[&SURVEY[..], &TAKEOVER[1..]].concat());
+    fs::write(dir.join("sysmon.json"), log).unwrap();
+
+    let arguments = ["detect", "sysmon.json", "--no-state", "--no-built-in-rules", "--json"];
+    let summary = json(dir, &arguments);
+    assert_eq!(summary["findings"], 7, "six hosts with the script, and the attack");
+    assert!(summary["incidents"].to_string().contains("fs2"), "{summary}");
+    assert!(summary.to_string().contains("alert_over_budget"), "{summary}");
+}
+
+#[test]
 fn late_commands_of_a_long_attack_are_in_its_story() {
     let names = ('a'..='z').flat_map(|letter| [format!("x{letter}x"), format!("y{letter}y")]);
     let queries: Vec<String> = names.map(|name| format!("net.exe user {name} /add")).collect();

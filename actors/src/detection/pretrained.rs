@@ -211,6 +211,7 @@ impl PretrainedStage {
                     processor.add_alert(batch, *row, *alert, finalized);
                 }
                 Some(Outcome::Signal(signal)) => {
+                    self.deps.losses.record(Loss::AlertOverBudget, 1);
                     processor.add_weak_signal(batch, 0, *row, signal, finalized);
                 }
                 None => {}
@@ -247,6 +248,7 @@ impl PretrainedStage {
                     processor.add_alert(batch, row, *alert, finalized);
                 }
                 Some(Outcome::Signal(signal)) => {
+                    self.deps.losses.record(Loss::AlertOverBudget, 1);
                     processor.add_weak_signal(batch, start.index, row, signal, finalized);
                 }
                 None => {}

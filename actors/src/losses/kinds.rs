@@ -59,6 +59,9 @@ losses! {
     EventUnscored, "event_unscored",
         "events analyzed only by rules because detectors were late or failing",
         "give the node more CPU; `watchfire actors` shows failing detectors";
+    AlertOverBudget, "alert_over_budget",
+        "alerts of pretrained models withheld because the site has used up its incident budget",
+        "label the false findings of these models, or raise the incident budget";
     WindowUnscored, "window_unscored",
         "unusual windows of hosts and accounts not scored because detectors were late or failing",
         "`watchfire actors` shows failing detectors";
