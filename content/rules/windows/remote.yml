@@ -128,7 +128,7 @@ detection:
   condition: selection
 falsepositives:
   - Administrators who troubleshoot a host
-level: medium
+level: low
 ---
 title: Named pipe of Cobalt Strike or another attack tool
 id: 7d492caa-6adb-445b-9d3c-d600025db60e
