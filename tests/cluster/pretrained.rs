@@ -119,6 +119,7 @@ fn first_connection_is_reported_with_its_server_and_traits() {
 fn ordinary_destinations_are_not_reported() {
     let host = "10.0.0.7";
     let known = lookup(0, host, "45.8.0.1");
+    let mail = flow(10, host, (OTHER_SERVER, 25), 540_000);
     let polls: String = (1..200).map(|n| flow(n * 77, host, (SERVER, 443), 300)).collect();
     let others: String =
         ["10.0.0.8", "10.0.0.9"].map(|other| flow(1, other, (SERVER, 12_432), 100)).concat();
@@ -126,6 +127,7 @@ fn ordinary_destinations_are_not_reported() {
     for (case, log) in [
         ("a named server", lookup(0, host, SERVER) + &upload(1, host, SERVER)),
         ("no DNS log", flow(9, host, (SERVER, 12_432), 540_000)),
+        ("mail", known.clone() + &flow(9, host, (SERVER, 25), 540_000) + &mail),
         ("repetition alone", known.clone() + &polls),
         ("a server of many hosts", known + &others + &upload(2, host, SERVER)),
     ] {
@@ -277,6 +279,19 @@ fn commands_add_up_only_within_a_tree_and_once_per_program() {
     let pings: Vec<String> = (1..50).map(|host| format!("ping.exe 10.0.0.{host}")).collect();
     let pings: Vec<&str> = pings.iter().map(String::as_str).collect();
     assert_eq!(severities(&[&shell(0, "ws14", &pings)]), [""; 0]);
+}
+
+#[test]
+fn tree_of_a_management_agent_needs_a_higher_score() {
+    let tree = |commands: &[&str], account: &str| {
+        let agent = r"C:\ProgramData\Microsoft\Inventory\agent.exe";
+        let children = (1..).zip(commands).map(|(secs, own)| start(secs, "ws14", "cmd.exe", own));
+        let log = start(0, "ws14", agent, "cmd.exe") + &children.collect::<String>();
+        severities(&[&log.replace("clerk", account)])
+    };
+    assert_eq!(tree(&SURVEY, "clerk"), ["Medium"]);
+    assert_eq!(tree(&SURVEY, "WS14$"), [""; 0]);
+    assert_eq!(tree(&[&SURVEY[..], &TAKEOVER[1..]].concat(), "WS14$"), ["Medium"]);
 }
 
 #[test]

@@ -22,7 +22,7 @@ use domain::{DetectorKind, Event, EventBatch, FindingClass, MemoryBudget, Severi
 use features::state::{self, StateEntry, StateKind, append_changed, decode_entry};
 use features::table::{StateTable, Table as _};
 use std::f32::consts::LOG10_E;
-use tree::{THRESHOLD, Tree};
+use tree::Tree;
 
 /// The trees with a positive score, which take about 500 bytes each.
 const MAX_TREES: usize = 32_768;
@@ -73,15 +73,16 @@ impl ProcessTrees {
         let tree = self.trees.touch_by(id, host);
         let mut inputs = tree.add(scored, model);
         let score = tree.score();
-        if score < THRESHOLD || !tree.is_novel() {
+        let threshold = tree.threshold();
+        if score < threshold || !tree.is_novel() {
             return None;
         }
 
         // Forged events must not raise the threshold.
         let is_first = tree.reported_threshold.is_none();
         if !event.is_untrusted() {
-            let rise = self.thresholds.record(host, event.time, score - THRESHOLD);
-            inputs.threshold = tree.reported_threshold.unwrap_or(THRESHOLD + rise);
+            let rise = self.thresholds.record(host, event.time, score - threshold);
+            inputs.threshold = tree.reported_threshold.unwrap_or(threshold + rise);
         }
         if score < inputs.threshold {
             return Some(Outcome::signal(event, FindingClass::Execution));

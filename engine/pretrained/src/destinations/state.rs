@@ -13,6 +13,9 @@ const FEW_HOSTS: usize = 2;
 const UPLOAD_BYTES: u64 = 50_000;
 const UPLOAD_RATIO: u64 = 3;
 
+/// Delivering mail is always an upload.
+const SMTP_PORT: u16 = 25;
+
 /// Contact counts as repeated in this many different minutes, or after this many connections.
 const REPEATED_MINUTES: u8 = 10;
 const REPEATED_FLOWS: u8 = 60;
@@ -168,7 +171,7 @@ impl Contact {
 
         let is_upload = self.sent >= UPLOAD_BYTES.max(self.received.saturating_mul(UPLOAD_RATIO));
         let is_repeated = self.minutes >= REPEATED_MINUTES || self.flows >= REPEATED_FLOWS;
-        self.traits.add_if(Trait::Upload, is_upload);
+        self.traits.add_if(Trait::Upload, is_upload && connection.port != SMTP_PORT);
         self.traits.add_if(Trait::Repeated, is_repeated);
     }
 }

@@ -1,6 +1,6 @@
 //! The logistic regression that scores one process start.
 
-use super::terms::{TermKeys, Terms, term_key};
+use super::terms::{TermKeys, Terms, is_managed, term_key};
 use super::tree::TreeInputs;
 use crate::Error;
 use crate::labels::Labelled;
@@ -30,6 +30,8 @@ pub struct ScoredStart {
     pub(super) program: u64,
     pub(super) command: u64,
     pub(super) terms: TermKeys,
+    /// Whether a management agent has started it.
+    pub(super) is_managed: bool,
     /// The command with its strongest terms.
     pub(super) description: String,
 }
@@ -91,6 +93,7 @@ impl ProcessModel {
             program: terms.program(),
             command: terms.command(),
             terms: keys,
+            is_managed: is_managed(process),
             description: self.describe(process.command_line, &terms),
         })
     }

@@ -121,6 +121,14 @@ fn program_name(path: &str) -> Text {
     }
 }
 
+/// Returns whether installed software has started a process as the system itself. Inventory,
+/// monitoring and deployment agents work in this way.
+pub(super) fn is_managed(process: &Process<'_>) -> bool {
+    let account = file_name(process.user);
+    let is_system = account.eq_ignore_ascii_case("system") || account.ends_with('$');
+    is_system && place(process.parent) == "programs" && program_name(process.parent) != "powershell"
+}
+
 /// Returns the kind of directory that a program is in.
 fn place(path: &str) -> &'static str {
     let path = path.to_ascii_lowercase();

@@ -15,7 +15,10 @@ const MAX_LEADERS: usize = 5;
 const MAX_REPORTED: usize = 64;
 
 /// The score of a tree that is reported. It lies just above the ordinary trees of the real logs.
-pub(super) const THRESHOLD: f32 = 10.5;
+const THRESHOLD: f32 = 10.5;
+
+/// The same for the tree of a management agent, whose inventory resembles an intruder's survey.
+const MANAGED_THRESHOLD: f32 = 15.0;
 
 /// The score that one command without a benign label must have. A tree at the threshold has such a
 /// command, unless it is labelled. Labelled commands still count in the sum, so that a label on
@@ -58,6 +61,8 @@ pub(super) struct Tree {
     pub leaders: Vec<Leader>,
     /// The highest score of a command without a benign label.
     novel_score: f32,
+    /// Whether a management agent has started one of its scored commands.
+    is_managed: bool,
     /// The hashes of the latest commands that have been reported.
     reported: Vec<u64>,
     /// The site's threshold at the first alert. It applies to the rest of the tree too.
@@ -75,9 +80,10 @@ impl Checkpointed for Tree {
 impl Tree {
     /// Adds a start, and returns the inputs of the new score.
     pub fn add(&mut self, start: &ScoredStart, model: &ProcessModel) -> TreeInputs {
+        self.is_managed |= start.is_managed;
         let without_text = |leader: &Leader| Leader { description: String::new(), ..*leader };
         let inputs = TreeInputs {
-            threshold: self.reported_threshold.unwrap_or(THRESHOLD),
+            threshold: self.reported_threshold.unwrap_or(self.threshold()),
             earlier: self.leaders.iter().map(without_text).collect(),
             program: start.program,
             command: start.command,
@@ -96,11 +102,17 @@ impl Tree {
             add_leader(&mut self.leaders, leader);
         }
         self.novel_score = self.novel_score.max(other.novel_score);
+        self.is_managed |= other.is_managed;
         self.reported_threshold = self.reported_threshold.or(other.reported_threshold);
     }
 
     pub fn score(&self) -> f32 {
         sum(&self.leaders)
+    }
+
+    /// Returns the score from which it is reported, unless its site demands more.
+    pub const fn threshold(&self) -> f32 {
+        if self.is_managed { MANAGED_THRESHOLD } else { THRESHOLD }
     }
 
     pub fn is_novel(&self) -> bool {
