@@ -282,6 +282,21 @@ fn commands_add_up_only_within_a_tree_and_once_per_program() {
 }
 
 #[test]
+fn labelled_script_stays_quiet_although_its_finding_lacks_some_commands() {
+    let temp = tempdir();
+    let dir = temp.path();
+    let script = ["whoami.exe /groups", "whoami.exe /priv", "whoami.exe /all"];
+    let commands = [&script[..], &SURVEY, &TAKEOVER[1..]].concat();
+    fs::write(dir.join("sysmon.json"), shell(0, "ws14", &commands)).unwrap();
+    let detect = || json(dir, &["detect", "sysmon.json", "--no-built-in-rules", "--json"]);
+
+    let summary = detect();
+    let finding = only_incident(&summary["incidents"])["findings"][0].as_str().unwrap();
+    run_line(dir, &format!("label {finding} fp --state"));
+    assert_eq!(detect()["incidents"], json!([]));
+}
+
+#[test]
 fn tree_of_a_management_agent_needs_a_higher_score() {
     let tree = |commands: &[&str], account: &str| {
         let agent = r"C:\ProgramData\Microsoft\Inventory\agent.exe";

@@ -71,15 +71,15 @@ impl ProcessTrees {
 
         let scored = scored?;
         let tree = self.trees.touch_by(id, host);
-        let mut inputs = tree.add(scored, model);
+        let mut inputs = tree.add(scored);
         let score = tree.score();
         let threshold = tree.threshold();
-        if score < threshold || !tree.is_novel() {
+        let is_first = tree.reported_threshold.is_none();
+        if score < threshold || (is_first && !tree.is_novel(scored, model)) {
             return None;
         }
 
         // Forged events must not raise the threshold.
-        let is_first = tree.reported_threshold.is_none();
         if !event.is_untrusted() {
             let rise = self.thresholds.record(host, event.time, score - threshold);
             inputs.threshold = tree.reported_threshold.unwrap_or(threshold + rise);

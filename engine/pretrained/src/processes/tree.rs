@@ -35,6 +35,12 @@ pub(super) struct Leader {
     pub description: String,
 }
 
+impl Leader {
+    fn is_novel(&self, model: &ProcessModel) -> bool {
+        self.score >= MIN_NOVEL_SCORE && !model.is_benign(self.command)
+    }
+}
+
 impl From<&ScoredStart> for Leader {
     fn from(start: &ScoredStart) -> Self {
         let &ScoredStart { score, program, command, .. } = start;
@@ -59,8 +65,6 @@ fn sum(leaders: &[Leader]) -> f32 {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Tree {
     pub leaders: Vec<Leader>,
-    /// The highest score of a command without a benign label.
-    novel_score: f32,
     /// Whether a management agent has started one of its scored commands.
     is_managed: bool,
     /// The hashes of the latest commands that have been reported.
@@ -79,7 +83,7 @@ impl Checkpointed for Tree {
 
 impl Tree {
     /// Adds a start, and returns the inputs of the new score.
-    pub fn add(&mut self, start: &ScoredStart, model: &ProcessModel) -> TreeInputs {
+    pub fn add(&mut self, start: &ScoredStart) -> TreeInputs {
         self.is_managed |= start.is_managed;
         let without_text = |leader: &Leader| Leader { description: String::new(), ..*leader };
         let inputs = TreeInputs {
@@ -91,9 +95,6 @@ impl Tree {
         };
 
         add_leader(&mut self.leaders, start.into());
-        if !model.is_benign(start.command) {
-            self.novel_score = self.novel_score.max(start.score);
-        }
         inputs
     }
 
@@ -101,7 +102,6 @@ impl Tree {
         for leader in other.leaders {
             add_leader(&mut self.leaders, leader);
         }
-        self.novel_score = self.novel_score.max(other.novel_score);
         self.is_managed |= other.is_managed;
         self.reported_threshold = self.reported_threshold.or(other.reported_threshold);
     }
@@ -115,8 +115,10 @@ impl Tree {
         if self.is_managed { MANAGED_THRESHOLD } else { THRESHOLD }
     }
 
-    pub fn is_novel(&self) -> bool {
-        self.novel_score >= MIN_NOVEL_SCORE
+    /// Returns whether a leader or the latest `start` is suspicious and has no benign label. Other
+    /// commands are in no alert, so no label could cover them.
+    pub fn is_novel(&self, start: &ScoredStart, model: &ProcessModel) -> bool {
+        self.leaders.iter().chain([&start.into()]).any(|own| own.is_novel(model))
     }
 
     /// Notes that a command has been reported, and returns whether that is the first time.
@@ -157,22 +159,20 @@ pub(crate) struct TreeInputs {
 }
 
 impl TreeInputs {
-    fn leaders(&self, model: &ProcessModel) -> Vec<Leader> {
+    fn start(&self, model: &ProcessModel) -> Leader {
         let Self { program, command, .. } = *self;
         let score = model.log_odds(&self.terms).max(0.0);
-
-        let mut leaders = self.earlier.clone();
-        add_leader(&mut leaders, Leader { score, program, command, description: String::new() });
-        leaders
+        Leader { score, program, command, description: String::new() }
     }
 
     pub fn score(&self, model: &ProcessModel) -> f32 {
-        sum(&self.leaders(model))
+        let mut leaders = self.earlier.clone();
+        add_leader(&mut leaders, self.start(model));
+        sum(&leaders)
     }
 
     pub fn is_novel(&self, model: &ProcessModel) -> bool {
-        let is_novel = |own: &Leader| own.score >= MIN_NOVEL_SCORE && !model.is_benign(own.command);
-        self.leaders(model).iter().any(is_novel)
+        self.earlier.iter().chain([&self.start(model)]).any(|own| own.is_novel(model))
     }
 
     pub fn commands(&self) -> impl Iterator<Item = u64> {
