@@ -14,8 +14,8 @@ from pathlib import Path
 from suite import page
 from suite.context import REPOSITORY, Context, SectionError
 
-SECTIONS = """machine real-logs recordings captures campaigns tabular noise forecasts speed sigma
-    reading memory archive failover idle year api containment chaos""".split()
+SECTIONS = """machine real-logs methods recordings captures campaigns tabular noise forecasts speed
+    sigma reading memory archive failover idle year api containment chaos""".split()
 SCALABLE_SECTIONS = ["sigma", "reading", "archive"]
 
 

@@ -103,7 +103,8 @@ class Context:
     def detect(self, *arguments: Argument, exit_codes: Container[int] = (0,)) -> Detection:
         with tempfile.TemporaryDirectory(dir=self.work) as directory:
             output = Path(directory, "findings.ndjson")
-            options = ["--no-state", "--json", "--output", str(output)]
+            state = [] if "--state" in arguments else ["--no-state"]
+            options = [*state, "--json", "--output", str(output)]
             summary = self.run([self.binary, "detect", *options, *arguments], exit_codes=exit_codes)
             findings = [json.loads(line) for line in output.read_bytes().splitlines()]
         return Detection(json.loads(summary), findings)

@@ -17,10 +17,14 @@ class Timing:
     cpu: float
 
 
-def cpu_seconds() -> float:
-    """Returns the CPU time of this process and of its children that have exited."""
+def child_cpu_seconds() -> float:
+    """Returns the CPU time of the children that have exited."""
     children = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return time.process_time() + children.ru_utime + children.ru_stime
+    return children.ru_utime + children.ru_stime
+
+
+def cpu_seconds() -> float:
+    return time.process_time() + child_cpu_seconds()
 
 
 def timed(job: Job) -> Timing:

@@ -12,7 +12,7 @@ CAPTURES = {
     "zeek/mixed-008": "Scans from the internet",
     "zeek/mixed-010": "Scans from the internet",
     "zeek/rita": "A C2 tool in one HTTP log",
-    "zeek-json": "No known attack",
+    "zeek-json": "A defense competition, in which 10.150.0.20 sprays passwords",
     "suricata": "Attacks on 192.168.1.129",
     "iot-23/CTU-Malware-Capture-8-1-labeled.csv": "Infected 192.168.100.113",
     "iot-23/CTU-Malware-Capture-20-1-labeled.csv": "Infected 192.168.100.103",
