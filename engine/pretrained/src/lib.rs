@@ -6,7 +6,7 @@
 //! 1. A table follows the events of each site, and selects what must be scored.
 //! 2. The immutable [`PretrainedModels`] score it. They are part of a model bundle, and analysts'
 //!    labels derive new ones.
-//! 3. The table compares the scores with the site's [threshold](threshold), and builds the alerts.
+//! 3. The table compares the scores with the site's [`threshold`], and builds the alerts.
 //!
 //! The crate performs no I/O. Start reading at [`destinations`].
 
