@@ -440,7 +440,8 @@ fn cluster_that_is_not_upgraded_does_not_use_the_models() {
 #[test]
 fn rare_generic_record_is_reported_only_on_request() {
     let line = |secs: i64, text: &str| {
-        let (minute, second) = (secs / 60 % 60, secs % 60);
+        let minute = secs / 60 % 60;
+        let second = secs % 60;
         format!("Jan  5 {:02}:{minute:02}:{second:02} gate1 {text}\n", secs / 3_600)
     };
     let usual = |n: i64| line(n * 7, &format!("sshd[{n}]: Connection closed by 10.0.0.{}", n % 9));
