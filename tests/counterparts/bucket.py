@@ -27,6 +27,7 @@ class Bucket:
         require("minio")
         address = f"127.0.0.1:{cluster.spare_ports[0]}"
         self.url = f"http://{address}"
+        self.config = f'[archive]\nseal_secs = 1\n[archive.bucket]\nurl = "s3://logs/watchfire"\nendpoint = "{self.url}"\n'
         cluster.env |= {"AWS_ACCESS_KEY_ID": USER, "AWS_SECRET_ACCESS_KEY": PASSWORD}
 
         settings = {"MINIO_ROOT_USER": USER, "MINIO_ROOT_PASSWORD": PASSWORD, "MINIO_UPDATE": "off",
@@ -85,6 +86,12 @@ def check_partitions(cluster: Cluster, bucket: Bucket) -> None:
     files = pyarrow.fs.S3FileSystem(endpoint_override=bucket.url, access_key=USER, secret_key=PASSWORD, region="us-east-1")
     partitioning = pyarrow.dataset.partitioning(flavor="hive")
     assert pyarrow.parquet.read_table("logs/watchfire/events/", filesystem=files, partitioning=partitioning).num_rows == 44
+    # These two rely on `site` being a text column of the objects, which the bare `read_table` rejects.
+    for layout in ["hive", None]:
+        dataset = pyarrow.dataset.dataset("logs/watchfire/events/", filesystem=files, partitioning=layout)
+        assert dataset.to_table(filter=pyarrow.dataset.field("site") == "us").num_rows == 1
+    everything = "SELECT * FROM read_parquet('s3://logs/watchfire/events/*/*/*/*/*.parquet', union_by_name = true)"
+    assert len(bucket.query(everything)) == 44
 
     by_field = """SELECT count(*) FROM read_parquet(
         's3://logs/watchfire/events/tenant=default/*/log=security/day=2026-01-05/*.parquet', union_by_name = true)
@@ -141,8 +148,7 @@ def check_encryption(cluster: Cluster, bucket: Bucket) -> None:
 
 def run(cluster: Cluster) -> None:
     bucket = Bucket(cluster)
-    cluster.start('[archive]\nseal_secs = 1\n'
-                  f'[archive.bucket]\nurl = "s3://logs/watchfire"\nendpoint = "{bucket.url}"\n')
+    cluster.start(bucket.config)
     check_partitions(cluster, bucket)
     check_pruning(bucket)
     check_erasure(cluster, bucket)

@@ -44,6 +44,7 @@ python_tests! {
     sqs_collector,
     tls_versions,
     bucket,
+    spark,
     kafka_faults,
     kafka_history,
     delivery_order,
