@@ -1,5 +1,6 @@
 //! Tests of the archive in a cluster: storage, search and replay.
 
+mod counts;
 mod pages;
 mod queries;
 mod repair;

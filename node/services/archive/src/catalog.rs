@@ -14,11 +14,13 @@ mod journals;
 mod loading;
 mod readers;
 mod reparse;
+mod tallies;
 mod uploads;
 
 use crate::adapters::files::{CHECKED, Directory, OUTDATED, PARSED, PENDING, SEGMENT, UPLOADED};
 use crate::frame;
 use crate::inventory::Inventory;
+use crate::scan::Tally;
 use crate::segment::{self, SegmentInfo, read};
 use actors::losses::{Loss, Losses};
 use bytes::Bytes;
@@ -75,6 +77,8 @@ pub(crate) struct Entry {
     failed_parses: u64,
     /// The sites of its records, once they have been read.
     sites: Option<BTreeSet<String>>,
+    /// The counts of its rows, once they have been read.
+    tally: Option<Arc<Tally>>,
 }
 
 impl Entry {
@@ -89,6 +93,7 @@ impl Entry {
             parsed: 0,
             failed_parses: 0,
             sites: None,
+            tally: None,
         }
     }
 
@@ -405,6 +410,7 @@ impl Catalog {
         self.update(id, |entry| {
             entry.info = info;
             entry.is_uploaded = false;
+            entry.tally = None;
         });
         Ok(())
     }

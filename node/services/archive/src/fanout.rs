@@ -23,6 +23,7 @@ use search::{
     Search, SearchRequest, SearchResponse, TimeRange,
 };
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
@@ -380,8 +381,17 @@ impl Archive {
     }
 
     fn scan_segment(&self, scanner: &mut Scanner<'_>, task: &Task) -> crate::scan::Result<()> {
-        let erased = self.catalog.row_filter(&task.id);
         scanner.check_deadline()?;
+        // A tally cannot leave out the rows that another segment has claimed.
+        if task.only.is_none()
+            && let Some((tally, times)) = self.catalog.tally(&task.id)
+            && scanner.count_tally(&tally, times)
+        {
+            return Ok(());
+        }
+
+        self.opened_segments.fetch_add(1, Ordering::Relaxed);
+        let erased = self.catalog.row_filter(&task.id);
         for file in &self.catalog.open_for_search(&task.id, task.rows)? {
             scanner.scan(&**file, task.only.as_ref(), erased.as_ref())?;
         }

@@ -49,10 +49,10 @@ use catalog::Catalog;
 use cluster::topology::ClusterView;
 use cluster::transport::Transport;
 use domain::time::Clock;
-use observability::{Backlog, Metrics, Reporter, gauge};
+use observability::{Backlog, Metrics, Reporter, counter, gauge};
 use rules::RuleSet;
 use std::path::PathBuf;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use tokio::sync::Semaphore;
 
@@ -122,6 +122,8 @@ pub struct Archive {
     queued: Arc<()>,
     load: load::Load,
     scans: Arc<Semaphore>,
+    /// The segments and journals that scans have opened.
+    opened_segments: AtomicU64,
     jobs: service::Jobs,
     searches: Mutex<quota::SearchCounter>,
 }
@@ -145,6 +147,7 @@ impl Archive {
             queued: Arc::default(),
             load: load::Load::default(),
             scans: Arc::new(Semaphore::new(MAX_SCANS)),
+            opened_segments: AtomicU64::new(0),
             jobs: service::Jobs::default(),
             searches: Mutex::default(),
             deps,
@@ -203,6 +206,10 @@ impl Reporter for Archive {
         ] {
             out.add(gauge(name, help), [([], value as f64)]);
         }
+
+        let help = "Segments and journals that searches had to open.";
+        let opened = self.opened_segments.load(Ordering::Relaxed);
+        out.one(counter("archive_segments_opened_total", help), opened as f64);
     }
 
     /// Reports unfinished work, for a client that waits until the cluster is idle. Adding a parser
@@ -215,6 +222,7 @@ impl Reporter for Archive {
         out.add_queue("archived records to analyze", self.catalog.totals().pending as usize);
         let parsers = self.deps.rules.current().parsers().digest();
         out.add_queue("segments to parse again", self.catalog.awaiting_parsers(parsers));
+        out.add_queue("segments to tally", self.catalog.awaiting_tally());
     }
 }
 

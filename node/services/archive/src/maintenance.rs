@@ -139,7 +139,7 @@ impl Archive {
         result.map_err(|error| error.to_string())?
     }
 
-    /// Runs one round of retention, sealing and rewriting. Returns whether it had work.
+    /// Runs one round of retention, sealing, rewriting and tallying. Returns whether it had work.
     async fn seal(self: &Arc<Self>) -> Result<bool> {
         let config = self.deps.config.clone();
         let now = self.deps.clock.wall();
@@ -169,8 +169,9 @@ impl Archive {
             let erased = catalog.erase_next();
             let parsed = catalog.reparse_next(&parsers);
             catalog.report("apply the added parsers", &parsed);
+            let has_tallied = catalog.tally_next();
 
-            let has_worked = sealed? | erased? | (parsed == Ok(true));
+            let has_worked = sealed? | erased? | (parsed == Ok(true)) | has_tallied;
             saved?;
             Ok(has_worked)
         })

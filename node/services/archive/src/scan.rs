@@ -9,6 +9,9 @@
 
 mod cells;
 mod census;
+mod tally;
+
+pub(crate) use tally::Tally;
 
 use crate::segment::filter::RowFilter;
 use crate::segment::read::Group;

@@ -1,6 +1,7 @@
 //! Tests of the storage formats.
 
 mod columns;
+mod tallies;
 mod upload;
 
 use crate::catalog::Catalog;

@@ -27,6 +27,7 @@ const NULL: u32 = 2;
 const UNREAD: u32 = 3;
 
 /// The knowledge that the columns have of a field in one row.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Cell<'g> {
     /// Only the parsed event can tell.
     Unknown,
@@ -48,7 +49,22 @@ impl Cell<'_> {
         if let Self::Value { kind, text } = self { kind.value(text) } else { None }
     }
 
-    fn matches(&self, predicate: &Predicate) -> Option<bool> {
+    /// Returns the stored text of a value, which is empty for all other cells.
+    pub fn text(&self) -> &[u8] {
+        if let Self::Value { text, .. } = self { text } else { &[] }
+    }
+
+    /// Returns a copy that outlives the row group.
+    pub fn detach(&self) -> Cell<'static> {
+        match self {
+            Self::Unknown => Cell::Unknown,
+            Self::Absent => Cell::Absent,
+            Self::Unread => Cell::Unread,
+            Self::Value { kind, text } => Cell::Value { kind: *kind, text: text.to_vec().into() },
+        }
+    }
+
+    pub fn matches(&self, predicate: &Predicate) -> Option<bool> {
         Some(match self {
             Self::Unknown => return None,
             Self::Unread => false,
@@ -67,6 +83,13 @@ pub(super) struct Cells<'g> {
 }
 
 impl<'g> Cells<'g> {
+    /// Takes all values of a column as texts.
+    pub fn from_texts(column: &'g Column) -> Self {
+        let texts = column.values.iter().map(|value| value.data().into());
+        let table = texts.map(|text| Cell::Value { kind: ValueKind::Text, text }).collect();
+        Self { table, rows: column.rows.clone() }
+    }
+
     pub fn get(&self, row: usize) -> &Cell<'g> {
         &self.table[self.rows[row] as usize]
     }

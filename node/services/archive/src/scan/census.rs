@@ -19,6 +19,11 @@ pub(super) type Samples = BTreeMap<String, BTreeSet<u64>>;
 type IsExamined<'a> = &'a dyn Fn(usize) -> Result<bool>;
 
 impl Scanner<'_> {
+    /// Returns whether it is still open if any event has a field. Keys always count as present.
+    pub(super) fn needs_census(&self, field: &str) -> bool {
+        !self.found.extension.census.has_seen(field) && KEYS.iter().all(|key| key.field != field)
+    }
+
     /// Looks for a field in the examined ones of `rows`, as if they had all been parsed.
     pub(super) fn observe(
         &mut self,
@@ -27,8 +32,7 @@ impl Scanner<'_> {
         field: &String,
         is_examined: IsExamined<'_>,
     ) -> Result<()> {
-        if self.found.extension.census.has_seen(field) || KEYS.iter().any(|key| key.field == field)
-        {
+        if !self.needs_census(field) {
             return Ok(());
         }
         // Without shapes, every examined row has been parsed.
