@@ -121,3 +121,27 @@ fn guessed_account_without_a_baseline_has_the_risk_of_its_level() {
         assert_eq!(account["profileDeviation"], 0.0);
     }
 }
+
+#[test]
+fn account_has_the_same_score_and_level_in_all_routes() {
+    let cluster = Cluster::start();
+    let logon = |success: bool| {
+        json!({
+            "eventType": "login", "sourceIp": "45.2.0.3", "host": "web1", "success": success,
+        })
+    };
+    let mut events = vec![logon(false); 60];
+    events.push(logon(true));
+    let analyze = |events: &[Value]| {
+        let request = json!({ "userId": "ann", "events": events });
+        cluster.request(0, "POST /api/threat/analyze-behavior", &request).1["user"].take()
+    };
+    analyze(&events);
+    cluster.settle();
+
+    let entity = cluster.get(2, "/api/v1/entities/ann/risk?kind=user");
+    assert!(entity["score"].as_f64() > Some(0.0), "{entity}");
+    for account in [analyze(&[]), cluster.get(1, "/api/v1/accounts/ann")] {
+        assert_eq!((&account["score"], &account["level"]), (&entity["score"], &entity["level"]));
+    }
+}

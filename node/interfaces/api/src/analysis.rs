@@ -19,8 +19,10 @@ use datapath::protocol::message::Durability;
 use domain::{EventClass, Severity, Timestamp};
 use features::account::{AccountProfile, RiskLevel};
 use http_server::stream_filter::ChannelType;
+use incident_service::RiskQuery;
 use incidents::Snapshot;
 use incidents::grouping::group;
+use incidents::risk::EntityRisk;
 use ingest::protocols::join_lines;
 use pipeline::findings::incident_view::IncidentSummary;
 use pipeline::findings::view::FindingView;
@@ -160,10 +162,17 @@ struct DetectionResponse {
 struct AccountAssessment {
     /// The account's name.
     user_id: String,
-    /// The level of `risk`: `low`, `medium` from 3, `high` from 6 or `critical` from 12.
+    /// The account's risk from 0 to 100, as in `/api/v1/entities/{name}/risk`. Null if the caller
+    /// may only send logs.
+    score: Option<f64>,
+    /// The level of `score`, as in that route: `low`, `medium` from 25, or `high` from 60.
+    level: Option<&'static str>,
+    /// The level of `risk`: `low`, `medium` from 3, `high` from 6 or `critical` from 12. Prefer
+    /// `level`, which agrees with the console and the other routes.
+    #[schema(deprecated)]
     risk_level: &'static str,
-    /// `profileDeviation`, raised to the level of the most severe finding. The entity risk routes
-    /// use another scale, from 0 to 100.
+    /// `profileDeviation`, raised to the level of the most severe finding. Prefer `score`.
+    #[schema(deprecated)]
     risk: f32,
     /// The deviation from the profile that recent logons have accumulated. It halves every day.
     profile_deviation: f32,
@@ -314,6 +323,16 @@ impl ApiState {
         Ok((profile, found.records))
     }
 
+    async fn account_risk(&self, name: &str) -> Result<Option<EntityRisk>, Problem> {
+        let query = RiskQuery::Entity {
+            name: name.to_owned(),
+            is_account: Some(true),
+            has_history: false,
+            at: self.wall(),
+        };
+        Ok(self.findings.risk(query).await?.pop())
+    }
+
     /// Assesses an account by `events`, and by what the cluster knows if the caller `can_read`.
     async fn assess(
         &self,
@@ -340,7 +359,17 @@ impl ApiState {
 
         let risk_level = RiskLevel::from_risk(risk).name();
         let findings = records.iter().map(FindingView::from).collect();
-        Ok(AccountAssessment { user_id, risk_level, risk, profile_deviation, profile, findings })
+        let entity = if can_read { self.account_risk(&user_id).await? } else { None };
+        Ok(AccountAssessment {
+            user_id,
+            score: entity.as_ref().map(|entity| entity.score),
+            level: entity.map(|entity| entity.level().name()),
+            risk_level,
+            risk,
+            profile_deviation,
+            profile,
+            findings,
+        })
     }
 }
 
