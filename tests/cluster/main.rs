@@ -58,6 +58,7 @@ mod parity;
 mod parsers;
 mod parties;
 mod policy;
+mod preferences;
 mod pretrained;
 mod priorities;
 mod refusals;

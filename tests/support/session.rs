@@ -3,8 +3,9 @@
 use crate::os::TcpStream;
 use crate::support::cluster::Cluster;
 use crate::support::command::{run, text};
-use crate::support::http::API_PORT_OFFSET;
+use crate::support::http::{API_PORT_OFFSET, http_request};
 use crate::support::wait::{settle, until};
+use serde_json::Value;
 use std::io::{self, Write as _};
 use std::path::Path;
 
@@ -82,6 +83,12 @@ impl Session {
         let response = io::read_to_string(stream).unwrap();
         let (head, body) = response.split_once("\r\n\r\n").unwrap();
         Reply { status: head[9..12].parse().unwrap(), head: head.into(), body: body.into() }
+    }
+
+    /// Sends a request to the API of the node at `port`, and returns the status and the body.
+    pub fn call(&self, port: u16, line: &str, body: &Value) -> (u16, Value) {
+        let (status, _, body) = http_request(port, line, &self.cookie, body).unwrap();
+        (status, body)
     }
 
     pub fn get(&self, path: &str) -> Reply {

@@ -19,6 +19,7 @@ pub mod features;
 pub mod limits;
 mod nodes;
 mod playbooks;
+mod preferences;
 mod privacy;
 mod reply;
 mod runs;
@@ -39,6 +40,7 @@ pub use documents::{Document, Documents};
 pub use exceptions::Exceptions;
 pub use nodes::{Node, Nodes};
 pub use playbooks::{PlaybookVersions, Playbooks};
+pub use preferences::Preferences;
 pub use privacy::{Privacy, PrivacyChange};
 pub use reply::{CommandReply, ObjectKind, Rejection};
 pub use runs::{RESPONSES_STOPPED_FLAG, RunRecord, Runs};
@@ -59,6 +61,7 @@ use crate::roles::Role;
 use access::{AuthenticatedCaller, TokenId, TokenKind};
 use clients::ReplyCache;
 use domain::{Text, Timestamp};
+use erasure::Erasures;
 use features::{Feature, FeatureLevel};
 use reply::{ApplyResult, in_use};
 use serde::{Deserialize, Serialize};
@@ -103,6 +106,9 @@ pub struct ControlLog {
     /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     revocations: Revocations,
+    /// Appended to the snapshot like `reach`.
+    #[serde(skip)]
+    preferences: Preferences,
     /// Appended to the snapshot in frames of their own.
     #[serde(skip)]
     tenants: Tenants,
@@ -219,6 +225,10 @@ impl ControlLog {
         &self.privacy
     }
 
+    pub const fn preferences(&self) -> &Preferences {
+        &self.preferences
+    }
+
     pub const fn runs(&self) -> &Runs {
         &self.runs
     }
@@ -298,6 +308,7 @@ impl ControlLog {
             | Command::ReplaceToken { .. }
             | Command::RedeemSignInLink { .. }
             | Command::PutScopedUser { .. }
+            | Command::SetDefaultFilter { .. }
             | Command::AddScopedToken { .. } => self.on_access(command),
             Command::AppendAuditEntry(entry) => self.audit.append(entry),
             Command::PutDocument { name, expected, hash, by } => {
@@ -311,7 +322,7 @@ impl ControlLog {
             Command::PutTenant { name, settings } => self.put_tenant(name, settings),
             Command::RemoveTenant { name } => self.remove_tenant(name),
             Command::InTenant { tenant, command } => self.execute_in(tenant, index, command),
-            Command::ChangePrivacy(change) => self.privacy.apply(change),
+            Command::ChangePrivacy(change) => self.change_privacy(change),
             Command::RaiseFeatureLevel(level) => Ok(self.raise_level(*level)),
             Command::RequestApproval { .. }
             | Command::DecideApproval { .. }
@@ -332,6 +343,15 @@ impl ControlLog {
     /// evict any ended run, and while one is a member, all nodes must do the same.
     fn eviction_time(&self, lasts: Timestamp) -> Timestamp {
         if self.supports(Feature::LastingRuns) { lasts } else { Timestamp::from_micros(i64::MAX) }
+    }
+
+    fn change_privacy(&mut self, change: &PrivacyChange) -> ApplyResult {
+        let reply = self.privacy.apply(change)?;
+        // Earlier erasures do not apply again, because a filter that was saved since is new data.
+        if let (PrivacyChange::Erase(erasure), CommandReply::Done) = (change, &reply) {
+            self.preferences.erase(&Erasures::new([erasure], self.privacy.holds()));
+        }
+        Ok(reply)
     }
 
     fn raise_level(&mut self, level: FeatureLevel) -> CommandReply {
@@ -434,11 +454,12 @@ impl ControlLog {
         Ok(reply)
     }
 
-    /// Changes users or tokens, then drops the region scopes and site bindings of removed ones.
+    /// Changes users or tokens, then drops what belonged to the removed ones.
     fn on_access(&mut self, command: &Command) -> ApplyResult {
         let reply = self.change_access(command);
         self.reach.prune(&self.access);
         self.sites.prune(&self.access);
+        self.preferences.prune(&self.access);
         reply
     }
 
@@ -456,6 +477,9 @@ impl ControlLog {
             }
             Command::RemoveUser(name) => access.remove_user(name),
             Command::SetPassword { name, hash, keep } => access.set_password(name, hash, *keep),
+            Command::SetDefaultFilter { user, filter } => {
+                self.preferences.set_default_filter(user, filter.as_ref(), access)
+            }
             Command::AddToken { id, pass } => access.add_token(*id, pass),
             Command::RevokeToken(id) => access.revoke(*id),
             Command::ReplaceToken { old, id, pass } => access.replace_token(*old, *id, pass),

@@ -210,3 +210,23 @@ fn audit_entries_form_hash_chain() {
     let other = AuditEntry { actor: "bob".into(), ..entry(1) };
     assert_ne!(other.chain_hash(&[0; 32]), entry(1).chain_hash(&[0; 32]));
 }
+
+fn set_filter(user: &str, filter: &str) -> Command {
+    Command::SetDefaultFilter { user: user.into(), filter: Some(filter.into()) }
+}
+
+#[test]
+fn default_filter_survives_a_snapshot() {
+    let mut log = with_bob();
+    assert_eq!(run(&mut log, set_filter("bob", "tag:phishing")), CommandReply::Done);
+
+    let restored = ControlLog::decode(&log.encode().unwrap()).unwrap();
+    assert_eq!(restored.preferences().default_filter("bob").unwrap(), "tag:phishing");
+}
+
+#[test]
+fn default_filter_needs_a_user_and_nodes_that_know_it() {
+    let command = set_filter("nobody", "tag:phishing");
+    assert_eq!(command.feature().level(), FeatureLevel(5));
+    assert!(run(&mut with_bob(), command).rejection().is_some());
+}

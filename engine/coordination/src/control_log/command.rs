@@ -189,4 +189,6 @@ pub enum Command {
     SetBarred { name: Text, operator: bool, is_barred: bool, now: Timestamp },
     /// Revokes the token `old` and adds another, or does neither. Without `old`, nothing changes.
     ReplaceToken { old: TokenId, id: TokenId, pass: Box<AccessToken> },
+    /// Sets or clears the search with which a user's list of incidents starts.
+    SetDefaultFilter { user: Text, filter: Option<Text> },
 }

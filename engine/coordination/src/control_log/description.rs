@@ -163,6 +163,9 @@ impl Command {
             Self::InTenant { .. } => cluster("InTenant", Tenants, People),
             Self::SetBarred { .. } => cluster("Revoke", Feature::Revocation, Members).watched(),
             Self::ReplaceToken { .. } => tenant("ReplacePass", Feature::TokenExchange, People),
+            Self::SetDefaultFilter { .. } => {
+                tenant("SetDefaultFilter", Feature::DefaultFilters, People)
+            }
         }
     }
 }
@@ -207,7 +210,7 @@ mod tests {
         RehomeWorkload Bar Unbar RaiseFloor AddException RemoveException PutPerson RemovePerson \
         SetPassword AddPass EndPass UseLink Note PutDocument PutPersonIn AddPassIn PutRun \
         RaiseLevel AddSite UpdateSite RemoveSite BindKey Privacy PutTenant RemoveTenant InTenant \
-        Revoke ReplacePass";
+        Revoke ReplacePass SetDefaultFilter";
 
     /// Decodes the variant at `position`, with fields that are all zero or empty.
     fn command_at(position: u32) -> Option<Command> {

@@ -97,6 +97,7 @@ pub enum Feature {
     PretrainedModels,
     Collectors,
     Subscriptions,
+    DefaultFilters,
 }
 
 impl Feature {
@@ -150,6 +151,7 @@ impl Feature {
             | Self::Activities
             | Self::PretrainedModels
             | Self::Collectors
+            | Self::DefaultFilters
             | Self::Subscriptions => 5,
         })
     }
@@ -213,6 +215,7 @@ impl fmt::Display for Feature {
             Self::PretrainedModels => "the models of destinations and process trees",
             Self::Collectors => "collectors",
             Self::Subscriptions => "subscriptions",
+            Self::DefaultFilters => "default filters",
             Self::ManyUsers => "more than 256 users",
         })
     }

@@ -114,6 +114,9 @@ pub const MAX_USERS: usize = 2_048;
 /// The limit while a member runs release 0.1.0, because all members must refuse the same commands.
 pub const LEGACY_MAX_USERS: usize = 256;
 
+/// Maximum size of a user's default filter: a search with a dozen terms.
+pub const MAX_DEFAULT_FILTER_BYTES: usize = 256;
+
 /// Maximum sessions per user, for browsers on several machines. The oldest is evicted.
 pub const MAX_SESSIONS_PER_USER: usize = 8;
 

@@ -63,6 +63,7 @@ pub enum ObjectKind {
     Erasure,
     Hold,
     Tenant,
+    DefaultFilter,
 }
 
 impl std::fmt::Display for ObjectKind {
@@ -93,6 +94,7 @@ impl std::fmt::Display for ObjectKind {
             Self::Erasure => "erasure",
             Self::Hold => "legal hold",
             Self::Tenant => "tenant",
+            Self::DefaultFilter => "default filter",
         })
     }
 }

@@ -9,8 +9,8 @@
 use super::clients::ReplyCache;
 use super::tenants::{Tenant, TenantSettings};
 use super::{
-    Approvals, Bundles, ClusterSettings, ControlLog, Exceptions, Nodes, Playbooks, Privacy,
-    RegionScopes, Revocations, Runs, Sites, Tenants, Workloads,
+    Approvals, Bundles, ClusterSettings, ControlLog, Exceptions, Nodes, Playbooks, Preferences,
+    Privacy, RegionScopes, Revocations, Runs, Sites, Tenants, Workloads,
 };
 use domain::Text;
 use domain::codec;
@@ -27,6 +27,7 @@ pub(super) const FORMAT_WITH_LEVEL: u8 = 7;
 pub(super) const FORMAT_WITH_SITES: u8 = 8;
 pub(super) const FORMAT_WITH_PRIVACY: u8 = 9;
 pub(super) const FORMAT_WITH_REVOCATIONS: u8 = 11;
+pub(super) const FORMAT_WITH_PREFERENCES: u8 = 12;
 
 /// A [`TenantIndex`], then the snapshots that it lists. The codec's limit applies to each of them.
 const FORMAT_WITH_TENANTS: u8 = 10;
@@ -103,7 +104,10 @@ impl ControlLog {
 
     /// Encodes the log without its tenants, in the oldest writable format that can hold it.
     fn encode_own(&self) -> Result<Vec<u8>, Error> {
-        Ok(if self.revocations != Revocations::default() {
+        Ok(if self.preferences != Preferences::default() {
+            let parts = (self, &self.reach, &self.runs, self.level, &self.sites, &self.privacy);
+            codec::encode(FORMAT_WITH_PREFERENCES, &(parts, &self.revocations, &self.preferences))?
+        } else if self.revocations != Revocations::default() {
             let parts = (self, &self.reach, &self.runs, self.level, &self.sites, &self.privacy);
             codec::encode(FORMAT_WITH_REVOCATIONS, &(parts, &self.revocations))?
         } else if self.privacy != Privacy::default() {
@@ -169,11 +173,16 @@ impl ControlLog {
                     codec::decode(FORMAT_WITH_PRIVACY, bytes)?;
                 Self { reach, runs, level, sites, privacy, ..log }
             }
-            // The codec rejects an unknown format here.
-            _ => {
+            Some(FORMAT_WITH_REVOCATIONS) => {
                 let (log, reach, runs, level, sites, privacy, revocations) =
                     codec::decode(FORMAT_WITH_REVOCATIONS, bytes)?;
                 Self { reach, runs, level, sites, privacy, revocations, ..log }
+            }
+            // The codec rejects an unknown format here.
+            _ => {
+                let (log, reach, runs, level, sites, privacy, revocations, preferences) =
+                    codec::decode(FORMAT_WITH_PREFERENCES, bytes)?;
+                Self { reach, runs, level, sites, privacy, revocations, preferences, ..log }
             }
         })
     }

@@ -149,7 +149,7 @@ pub(super) fn is_export(uri: &axum::http::Uri) -> bool {
 }
 
 /// Returns the action and the detail of a request. Passwords and channel secrets are redacted, and
-/// so are comments and pinned events, which can be erased.
+/// so are comments, pinned events and default filters, which can be erased.
 pub(super) fn describe_request(request: &Parts, body: &[u8]) -> (String, String) {
     let path = request.uri.path();
     if is_triage(path) && path.contains("/comments") {
@@ -166,6 +166,8 @@ fn describe_body(request: &Parts, body: &[u8]) -> String {
 
     if is_triage(path) && path.ends_with("/pins") {
         "event omitted".into()
+    } else if path == super::preferences::PATH {
+        "filter omitted".into()
     } else if path.ends_with("/password") {
         "password redacted".into()
     } else if let Some(detail) = super::integrations::audit_detail(path, body) {

@@ -102,6 +102,9 @@ struct IncidentQuery {
     folded: Option<bool>,
     /// Only incidents with a finding that matches this search, as in `/api/v1/findings`.
     q: Option<String>,
+    /// Whether to use the caller's default filter if there is no `q`.
+    #[serde(default)]
+    default_filter: bool,
     /// The maximum number of incidents; all by default.
     limit: Option<u32>,
     /// The number of incidents to skip.
@@ -125,8 +128,14 @@ struct IncidentQuery {
 )]
 async fn incidents(
     api: SharedState,
-    Query(IncidentQuery { status, assignee, folded, q, limit, offset }): Query<IncidentQuery>,
+    caller: Caller,
+    Query(query): Query<IncidentQuery>,
 ) -> Result<impl IntoResponse, Problem> {
+    let IncidentQuery { status, assignee, folded, mut q, default_filter, limit, offset } = query;
+    if default_filter && q.is_none() {
+        q = api.default_filter_of(&caller)?;
+    }
+
     let mut wanted =
         IncidentSelection::new(status.as_deref(), assignee).map_err(Problem::bad_request)?;
     let list = api.incident_list().await?;

@@ -49,6 +49,7 @@ mod oidc;
 mod openid;
 mod people;
 mod precision;
+mod preferences;
 pub mod pseudonyms;
 mod region_scope;
 mod report_route;

@@ -51,6 +51,7 @@ fn standalone_routes() -> OpenApiRouter<Arc<ApiState>> {
         .routes(routes!(events::events))
         .routes(routes!(socket::socket))
         .routes(routes!(super::report_route::report))
+        .merge(super::preferences::routes())
         .merge(super::risk_routes::routes())
         .merge(super::incident_routes::routes())
 }

@@ -8,6 +8,7 @@
 
 use super::exceptions::parse_rules;
 use super::forms::{ActionPlan, ApiCall, Form, Plan};
+use super::incident_list::default_filter;
 use super::layout::{bare_response, render_error};
 use super::sign_in::{self, safe_redirect};
 use super::widgets::tenants;
@@ -163,6 +164,7 @@ async fn plan_action(
         "triage" => finding_actions::plan(api, caller, form).await,
         "incident" => incident_actions::plan(api, caller, form).await,
         "incidents" => incident_actions::plan_bulk(api, caller, form).await,
+        "default-filter" => default_filter::plan(api, caller, form),
         "open-incident" => incident_actions::plan_opening(form),
         "save-search" => saved_searches::plan(api, form, saved_searches::Change::Save),
         "delete-search" => saved_searches::plan(api, form, saved_searches::Change::Delete),

@@ -3,6 +3,7 @@
 //! An incident is *folded* if its findings resemble known false positives. It is then listed only
 //! in the view "Noise".
 
+pub mod default_filter;
 mod map;
 mod table;
 
@@ -120,7 +121,8 @@ fn url_with(request: &PageRequest, name: &str, value: &str) -> String {
     let mut parameters = Vec::new();
     for key in ["view", "q", "severity", "sort", "map"] {
         let value = if key == name { value } else { request.param(key) };
-        if !value.is_empty() {
+        // Without any parameter, the default filter would return after the user has cleared it.
+        if !value.is_empty() || key == "q" && request.query.contains_key(key) {
             parameters.push(format!("{key}={}", url_encode(value)));
         }
     }
@@ -132,6 +134,8 @@ fn url_with(request: &PageRequest, name: &str, value: &str) -> String {
 }
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
+    let saved = default_filter::load(api, request);
+    let request = &default_filter::apply(request, saved.as_deref());
     let unavailable = |error: String| {
         PageContent::unavailable(
             "Incidents",
@@ -165,7 +169,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         Ok(positions) => {
             let found: Vec<_> =
                 positions.iter().map(|at| &snapshot.records.incidents[*at]).collect();
-            results(api, request, &found, &snapshot.filings)
+            results(api, request, &found, &snapshot.filings, saved.as_deref())
         }
         Err(error) => unavailable(error.to_string()),
     }
@@ -188,6 +192,7 @@ fn results(
     request: &PageRequest,
     found: &[&IncidentRecord],
     filings: &Filings,
+    saved_filter: Option<&str>,
 ) -> PageContent {
     let requested = VIEWS.into_iter().find(|(name, ..)| *name == request.param("view"));
     let (view, _, noun) = requested.unwrap_or(VIEWS[0]);
@@ -234,6 +239,7 @@ fn results(
                 }
             }
             (filters(request, &in_view(view).collect::<Vec<_>>()))
+            (default_filter::controls(request, saved_filter))
         }
     };
 

@@ -68,7 +68,7 @@ fn top_incidents(overview: &Overview, now: Timestamp) -> Markup {
         section.panel #worst aria-labelledby="worst-title" {
             header {
                 h2 #worst-title { "Top incidents" }
-                a.more href="/incidents" { "All incidents" }
+                a.more href="/incidents?q=" { "All incidents" }
             }
             @if overview.top_incidents.is_empty() { p.none { "None." } }
             ol.queue {

@@ -49,6 +49,8 @@ pub(super) fn describe_command(command: &Command) -> String {
             format!("set user {name} to role {role} in {}", describe_scope(regions))
         }
         Command::SetPassword { name, .. } => format!("set the password of user {name}"),
+        // The filter is omitted, because it can be erased and the audit log cannot.
+        Command::SetDefaultFilter { user, .. } => format!("set the default filter of user {user}"),
         Command::AddToken { id, pass } => format!("{} (ID {id})", describe_token(pass, None)),
         Command::AddScopedToken { id, pass, regions } => {
             format!("{} (ID {id})", describe_token(pass, Some(regions)))
