@@ -14,6 +14,7 @@ mod actor_control;
 mod api_calls;
 mod approvals;
 mod archive;
+mod assets;
 mod bucket_listing;
 mod budgets;
 mod bundle;

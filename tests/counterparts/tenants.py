@@ -3,6 +3,7 @@
 import io
 import json
 import os
+import re
 import shutil
 import socket
 import struct
@@ -161,6 +162,9 @@ def check_brand(cluster, acme):
     cluster.run("tenants", "set", "acme", "--title", "Acme <Corp>", "--colour", "#0a7d55", "--logo", "logo.png")
     until("the title", lambda: b"Acme &lt;Corp&gt;" in cluster.request("GET", "/t/acme/sign-in", key="")[2])
     assert cluster.call("GET", "/t/acme/logo.png", key="") == png()
+    logo = re.search(r'/t/acme/logo\.png\?\w+', cluster.call("GET", "/t/acme/sign-in", key="").decode())[0]
+    for path, is_public in [(logo, True), ("/t/acme/logo.png", False), ("/t/acme/logo.png?1", False)]:
+        assert cluster.request("GET", path, key="")[1]["cache-control"].startswith("public") == is_public, path
     assert b"#0a7d55" in cluster.call("GET", "/t/acme/brand.css", key="")
     for path in ["/api/v1/report?format=pdf", "/api/threat/export?format=pdf"]:
         page = pypdf.PdfReader(io.BytesIO(acme.call("GET", path))).pages[0]

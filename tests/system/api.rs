@@ -38,8 +38,8 @@ fn check_metrics(metrics: &str) {
     assert!(metrics.contains("watchfire_actor_up{actor=\"node\"} 1\n"), "{metrics}");
 }
 
-fn check_assets_are_compressed_and_cacheable(node: u16) {
-    for (path, cache_control) in [("/console.css?1", "immutable"), ("/console.css", "no-store")] {
+fn check_assets_are_compressed(node: u16) {
+    for path in ["/console.css", "/console.js"] {
         let mut stream = TcpStream::connect(("127.0.0.1", node + API_PORT_OFFSET)).unwrap();
         let headers = "Host: node\r\nConnection: close\r\nAccept-Encoding: gzip";
         stream.write_all(format!("GET {path} HTTP/1.1\r\n{headers}\r\n\r\n").as_bytes()).unwrap();
@@ -47,7 +47,7 @@ fn check_assets_are_compressed_and_cacheable(node: u16) {
         stream.read_to_end(&mut response).unwrap();
         let response = String::from_utf8_lossy(&response);
         let (head, _) = response.split_once("\r\n\r\n").unwrap();
-        assert!(head.contains("content-encoding: gzip") && head.contains(cache_control), "{head}");
+        assert!(head.contains("content-encoding: gzip"), "{head}");
     }
 }
 
@@ -58,7 +58,7 @@ fn any_node_serves_the_api_even_after_the_first_fails() {
     let first = reserve_ports();
     let _up = TestCluster::start(dir, first, &[]);
     let cookie = admin_session(dir, first);
-    check_assets_are_compressed_and_cacheable(first);
+    check_assets_are_compressed(first);
 
     // A session created on one node works on all of them.
     let (second, third) = (first + 1, first + 2);

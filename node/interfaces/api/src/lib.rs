@@ -68,7 +68,7 @@ mod tenants;
 mod trends;
 mod upload;
 
-pub use http_server::{body, limits, openapi, problem};
+pub use http_server::{assets, body, limits, openapi, problem};
 
 use crate::oidc::{issuer, tokens};
 use ::notify::Notifier;
@@ -118,7 +118,7 @@ use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::Duration;
 pub use tenant_routing::tenant_path;
-pub use tenants::{Queue, QueueTenant, TenantIncident};
+pub use tenants::{Queue, QueueTenant, TenantIncident, brand_style};
 use tokio::sync::watch;
 use tokio::time::sleep;
 use tokio_rustls::TlsAcceptor;

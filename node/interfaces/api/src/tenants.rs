@@ -4,7 +4,8 @@ use super::problem::Problem;
 use super::{ApiState, SharedState};
 use admin::{Gathered, IncidentSelection, IncidentView};
 use axum::extract::Query;
-use axum::http::header::{CONTENT_TYPE, HeaderMap};
+use axum::http::Uri;
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, HeaderMap};
 use axum::response::{AppendHeaders, IntoResponse};
 use axum::routing::get;
 use axum::{Extension, Json, Router};
@@ -13,6 +14,7 @@ use coordination::control_log::tenants::{Brand, DEFAULT_TENANT, Quotas};
 use coordination::roles::Role;
 use domain::{Text, lock};
 use futures_util::future::join_all;
+use http_server::assets::cache_control;
 use incidents::IncidentRecord;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -28,19 +30,23 @@ pub fn routes() -> OpenApiRouter<Arc<ApiState>> {
 
 /// Returns the routes of a tenant's logo and colour, which its sign-in page needs, too.
 pub fn brand_routes() -> Router<Arc<ApiState>> {
-    let logo = async |api: SharedState| {
+    let logo = async |api: SharedState, uri: Uri| {
         let logo = api.brand().logo.ok_or_else(|| Problem::not_found("the tenant has no logo"))?;
-        Ok::<_, Problem>(([(CONTENT_TYPE, "image/png")], logo))
+        let headers = [(CONTENT_TYPE, "image/png"), (CACHE_CONTROL, cache_control(&uri, &logo))];
+        Ok::<_, Problem>((headers, logo))
     };
-    let style = async |api: SharedState| {
-        // The colour is not used for text, whose contrast would depend on it.
-        let rule = |rgb: [u8; 3]| {
-            let colour = formatting::hex(&rgb);
-            format!("body{{border-top:4px solid #{colour}}}.brand svg{{color:#{colour}}}")
-        };
-        ([(CONTENT_TYPE, "text/css")], api.brand().colour.map(rule).unwrap_or_default())
+    let style = async |api: SharedState, uri: Uri| {
+        let style = api.brand().colour.map(brand_style).unwrap_or_default();
+        ([(CONTENT_TYPE, "text/css"), (CACHE_CONTROL, cache_control(&uri, &style))], style)
     };
     Router::new().route("/logo.png", get(logo)).route("/brand.css", get(style))
+}
+
+/// Returns the stylesheet for a tenant's colour. Text does not get the colour, because its contrast
+/// would depend on it.
+pub fn brand_style(rgb: [u8; 3]) -> String {
+    let colour = formatting::hex(&rgb);
+    format!("body{{border-top:4px solid #{colour}}}.brand svg{{color:#{colour}}}")
 }
 
 /// A tenant in a [`Queue`], with the caller's role there.

@@ -3,6 +3,7 @@
 //!
 //! Routes and access control are left to `api`. Start with [`server`].
 
+pub mod assets;
 pub mod auth_schemes;
 pub mod body;
 pub mod client;

@@ -68,6 +68,7 @@ mod widgets;
 use crate::widgets::{evidence, forms, graph, map, plot};
 use admin::changes;
 use api::ApiState;
+use api::assets::{cache_control, versioned_url};
 use axum::extract::State;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, COOKIE, HOST, HeaderMap};
 use axum::http::uri::Authority;
@@ -238,13 +239,8 @@ const STYLE: &str = concat!(
 );
 const SCRIPT: &str = include_str!("console.js");
 
-/// Asset URLs include a content hash, so that browsers can cache them indefinitely.
 static STYLE_URL: LazyLock<String> = LazyLock::new(|| versioned_url("/console.css", STYLE));
 static SCRIPT_URL: LazyLock<String> = LazyLock::new(|| versioned_url("/console.js", SCRIPT));
-
-fn versioned_url(path: &str, text: &str) -> String {
-    format!("{path}?{}", &blake3::hash(text.as_bytes()).to_hex()[..12])
-}
 
 /// Returns the router for static assets and the sign-in page.
 fn assets() -> Router<Arc<Console>> {
@@ -258,12 +254,9 @@ fn assets() -> Router<Arc<Console>> {
 }
 
 fn file(uri: &Uri, kind: &'static str, text: &'static str) -> Response {
-    let is_versioned = uri.query().is_some();
-    let cache_control =
-        if is_versioned { "private, max-age=31536000, immutable" } else { "no-store" };
     let headers: [(HeaderName, &str); 3] = [
         (CONTENT_TYPE, kind),
-        (CACHE_CONTROL, cache_control),
+        (CACHE_CONTROL, cache_control(uri, text)),
         // Pages served by other nodes load an asset to probe whether this node is up.
         (HeaderName::from_static("cross-origin-resource-policy"), "cross-origin"),
     ];

@@ -1,7 +1,8 @@
 //! A tenant's brand, and the queue over several tenants.
 
 use crate::widgets::{assignee_tag, empty_state, severity_tag, waiting_time};
-use api::{QueueTenant, TenantIncident};
+use api::assets::versioned_url;
+use api::{QueueTenant, TenantIncident, brand_style};
 use coordination::control_log::tenants::Brand;
 use domain::Timestamp;
 use formatting::{number, visible};
@@ -11,8 +12,8 @@ use report::graphics::FLAME;
 /// Renders the logo and name of a tenant, or else those of the product.
 pub fn brand(tenant: Option<&str>, brand: &Brand) -> Markup {
     html! {
-        @if let Some(tenant) = tenant.filter(|_| brand.logo.is_some()) {
-            img src={ "/t/" (tenant) "/logo.png" } alt="" height="22";
+        @if let Some((tenant, logo)) = tenant.zip(brand.logo.as_ref()) {
+            img src=(versioned_url(&format!("/t/{tenant}/logo.png"), logo)) alt="" height="22";
         } @else {
             svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true" {
                 path d=(FLAME) {}
@@ -20,8 +21,8 @@ pub fn brand(tenant: Option<&str>, brand: &Brand) -> Markup {
             }
         }
         span { (brand.title.as_deref().unwrap_or("Watchfire")) }
-        @if let Some(tenant) = tenant.filter(|_| brand.colour.is_some()) {
-            link rel="stylesheet" href={ "/t/" (tenant) "/brand.css" };
+        @if let Some((tenant, style)) = tenant.zip(brand.colour.map(brand_style)) {
+            link rel="stylesheet" href=(versioned_url(&format!("/t/{tenant}/brand.css"), style));
         }
     }
 }
