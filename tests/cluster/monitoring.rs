@@ -248,3 +248,44 @@ fn latencies_are_exported_as_histograms() {
         assert!(cluster.sum(|metrics| value(metrics, series)) >= 1.0, "{series}");
     }
 }
+
+#[test]
+fn active_users_count_people_within_each_window() {
+    let cluster = Cluster::start();
+    let active = || {
+        let metrics = metrics(cluster.port, &cluster.auth);
+        assert!(!metrics.contains("annika"), "{metrics}");
+        ["5m", "1h", "24h"].map(|window| {
+            value(&metrics, &format!("watchfire_active_users{{window=\"{window}\"}}")).unwrap()
+        })
+    };
+    assert_eq!(active(), [0.0; 3], "an API key is not a user");
+
+    let annika = cluster.sign_in(0, "annika", "analyst");
+    cluster.sign_in(0, "ben", "viewer");
+    cluster.sign_in(1, "cid", "viewer");
+    assert_eq!(active(), [2.0; 3]);
+
+    crate::os::thread::sleep(std::time::Duration::from_secs(301));
+    annika.get("/incidents");
+    assert_eq!(active(), [1.0, 2.0, 2.0]);
+}
+
+#[test]
+fn page_times_are_labelled_by_route_and_capped() {
+    let cluster = Cluster::start();
+    let ann = cluster.sign_in(0, "ann", "viewer");
+    let report = |body: &str| ann.send("POST /page-time", body).status;
+
+    assert_eq!(report("path=/incidents/inc-3fa92b01c770&ms=500"), 204);
+    assert_eq!(report("path=/incidents/inc-3fa92b01c771&ms=99999999"), 204);
+    for invalid in ["path=/nowhere&ms=1", "path=/incidents/ann&ms=1", "path=/&ms=-1"] {
+        assert!((400..500).contains(&report(invalid)), "{invalid}");
+    }
+
+    let metrics = metrics(cluster.port, &cluster.auth);
+    let sums =
+        metrics.lines().filter(|line| line.starts_with("watchfire_console_page_seconds_sum"));
+    let expected = r#"watchfire_console_page_seconds_sum{page="/incidents/{id}"} 60.5"#;
+    assert_eq!(Vec::from_iter(sums), [expected]);
+}

@@ -58,6 +58,8 @@ fn metrics_page_is_current() {
     let cluster = Cluster::start();
     let scrape =
         || (0..3).map(|node| metrics(cluster.port + node, &cluster.auth)).collect::<String>();
+    // A histogram appears with its first value.
+    cluster.sign_in(0, "ann", "viewer").send("POST /page-time", "path=/&ms=1");
     // These appear only after the first periodic check.
     let late = ["certificate_expiry", "silence_seconds"];
     let scraped = until("the nodes report all metrics", || {

@@ -54,6 +54,7 @@ python_tests! {
     active_directory,
     analysis_and_export,
     streams,
+    page_times,
     generated_client,
     single_sign_on,
     risk_and_targets,

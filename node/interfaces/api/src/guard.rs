@@ -116,6 +116,7 @@ pub async fn authorize(
     if let Some(connection) = request.extensions().get::<AuthenticatedFlag>() {
         connection.set();
     }
+    guard.state.engagement.record_request(&caller, guard.state.now());
 
     let is_ingest = permission == Permission::Write(Resource::Events);
     if is_ingest {

@@ -19,6 +19,7 @@ mod cors;
 mod dashboard;
 mod documents;
 mod edges;
+mod engagement;
 mod events;
 mod evidence;
 mod exceptions;
@@ -245,6 +246,7 @@ pub struct ApiStateFields {
     /// The requests in progress and handled.
     requests: Meter,
     request_times: Latencies,
+    pub engagement: engagement::Engagement,
 }
 
 impl ApiState {
@@ -303,6 +305,7 @@ impl ApiState {
             monitor,
             requests: Meter::default(),
             request_times: Latencies::default(),
+            engagement: Default::default(),
         }))
     }
 

@@ -98,6 +98,7 @@ fn write_usage(metrics: &mut Metrics, api: &ApiState) {
     metrics.one(counter("cpu_seconds_total", help), cpu_time().as_secs_f64());
     let help = "Time until the response to an API request starts.";
     metrics.histograms("api_request_seconds", help, &api.request_times);
+    api.engagement.write(metrics, api.now());
 }
 
 impl ApiState {

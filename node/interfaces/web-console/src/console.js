@@ -193,8 +193,17 @@
     if (!document.hidden && !held && Date.now() - heard > 6000) lost();
   }, 2000);
 
+  // ---- the node's metrics include the time from a click until the page is there
+  const reportTime = (started) => {
+    const body = new URLSearchParams({ path: path(), ms: Math.round(performance.now() - started) });
+    // A lost report is no reason to disturb the user.
+    fetch(`${base}/page-time`, { method: "post", body, keepalive: true }).catch(() => {});
+  };
+  // The browser's clock starts with the navigation. Hidden tabs load slowly, and nobody waits for them.
+  addEventListener("load", () => { if (!document.hidden) reportTime(0); });
+
   // ---- links within a page and forms change what has changed; the rest of the page stays
-  const show = async (answer, push) => {
+  const show = async (answer, push, started) => {
     const text = await answer.text();
     const next = new DOMParser().parseFromString(text, "text/html");
     const at = new URL(answer.url || location.href);
@@ -214,13 +223,17 @@
     $("#selection")?.reset();
     if (token) $("#told").replaceWith(next.getElementById("told"));
     listen();
+    reportTime(started);
   };
   const say = (words) => {
     const box = $("#told");
     box.replaceChildren(Object.assign(document.createElement("span"), { textContent: words }));
     box.hidden = false;
   };
-  const visit = (url, push) => fetch(url).then((answer) => show(answer, push), () => location.assign(url));
+  const visit = (url, push) => {
+    const started = performance.now();
+    return fetch(url).then((answer) => show(answer, push, started), () => location.assign(url));
+  };
   addEventListener("click", (event) => {
     const button = event.target.closest("[data-show]");
     if (button) release(true);
@@ -253,8 +266,9 @@
     }
     const buttons = $$("button:enabled", form);
     for (const button of buttons) button.disabled = true;
+    const started = performance.now();
     fetch(at, { method: "post", body: fields })
-      .then((answer) => show(answer, true), () => say("The node is unreachable. The form was not submitted."))
+      .then((answer) => show(answer, true, started), () => say("The node is unreachable. The form was not submitted."))
       .finally(() => { for (const button of buttons) button.disabled = false; });
   });
   addEventListener("change", (event) => event.target.closest("form[data-auto]")?.requestSubmit());

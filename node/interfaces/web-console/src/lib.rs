@@ -80,7 +80,6 @@ use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::{Permission, Resource, Role};
 use domain::Text;
 use finding_cache::FindingCache;
-use incidents::IncidentId;
 use maud::{Markup, html};
 use node_config::NodeConfig;
 use std::collections::BTreeMap;
@@ -153,13 +152,7 @@ pub struct PageRequest {
 impl PageRequest {
     /// Parses a console URI, or returns `None` if it is not a valid page.
     fn from_uri(uri: &Uri, caller: &AuthenticatedCaller, headers: &HeaderMap) -> Option<Self> {
-        let (path, id) = match uri.path().rsplit_once('/') {
-            Some(("/incidents", id)) if id.parse::<IncidentId>().is_ok() => ("/incidents/{id}", id),
-            Some(("/threats", id)) if incident::is_finding_prefix(id) => ("/threats/{id}", id),
-            Some(("/incidents" | "/threats", _)) => return None,
-            _ => (uri.path(), ""),
-        };
-        let &pages::Page { path: page, section, .. } = pages::find(path)?;
+        let (&pages::Page { path: page, section, .. }, id) = pages::resolve(uri.path())?;
 
         let query = axum::extract::Query::<BTreeMap<String, String>>::try_from_uri(uri);
         let mut query = query.ok()?.0;

@@ -7,6 +7,7 @@ use super::{
     sources, summary, users,
 };
 use ::cluster::BoxFuture;
+use incidents::IncidentId;
 
 /// A page for signed-in users.
 pub struct Page {
@@ -72,6 +73,17 @@ impl Page {
             _ => true,
         }
     }
+}
+
+/// Returns the page that a URL's path leads to, and the ID in that path, which may be empty.
+pub fn resolve(path: &str) -> Option<(&'static Page, &str)> {
+    let (route, id) = match path.rsplit_once('/') {
+        Some(("/incidents", id)) if id.parse::<IncidentId>().is_ok() => ("/incidents/{id}", id),
+        Some(("/threats", id)) if incident::is_finding_prefix(id) => ("/threats/{id}", id),
+        Some(("/incidents" | "/threats", _)) => return None,
+        _ => (path, ""),
+    };
+    Some((find(route)?, id))
 }
 
 pub fn find(path: &str) -> Option<&'static Page> {

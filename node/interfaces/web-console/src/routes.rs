@@ -12,17 +12,22 @@ use api::problem::Problem;
 use axum::body::Body;
 use axum::extract::{FromRequest as _, Path, Request, State};
 use axum::http::header::CONTENT_TYPE;
-use axum::http::{HeaderMap, Method, Uri};
+use axum::http::{HeaderMap, Method, StatusCode, Uri};
 use axum::response::{Html, IntoResponse as _, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Router, middleware};
 use cluster::replication::ReplicatedFinding;
 use coordination::roles::Permission;
+use serde::Deserialize;
 use serde_json::Value;
 use std::sync::Arc;
+use std::time::Duration;
 
 /// The stream that updates open pages.
 const LIVE: &str = "/live";
+
+/// The route to which the console's script reports how long a page took.
+const PAGE_TIME: &str = "/page-time";
 
 const EXPORT: &str = "/events/export";
 
@@ -34,11 +39,13 @@ impl Frontend for Console {
         };
         // Reading suffices even for the forms, because they call the API, which checks the
         // permission for each change or search.
-        let others = [(LIVE, "GET"), (EXPORT, "GET"), ("/rules", "POST"), ("/events", "POST")];
+        let forms = ["/rules", "/events"].map(|path| (path, "POST"));
+        let others = [(LIVE, "GET"), (EXPORT, "GET"), (PAGE_TIME, "POST")];
         let pseudonyms = ["GET", "POST"].map(|method| (guard::PSEUDONYMS_PAGE, method));
         pages::PAGES
             .iter()
             .map(|page| (page.path, "GET"))
+            .chain(forms)
             .chain(others)
             .chain(pseudonyms)
             .map(read)
@@ -75,6 +82,7 @@ impl Frontend for Console {
 
         signed_in
             .route(LIVE, get(live::stream_page))
+            .route(PAGE_TIME, post(record_page_time))
             .route(EXPORT, get(events::export))
             .route("/events", post(events::save_rule))
             .route("/rules", post(super::rule_editor::submit))
@@ -103,6 +111,23 @@ async fn not_found(method: Method, uri: Uri, headers: HeaderMap) -> Response {
         return Problem::not_found(format!("path {} not found", uri.path())).into_response();
     }
     layout::not_found(&headers)
+}
+
+/// A browser's measurement of one page.
+#[derive(Deserialize)]
+struct PageTime {
+    path: String,
+    ms: u64,
+}
+
+/// Records a time under the route of its page, so that no ID or search becomes a label.
+async fn record_page_time(
+    State(api): State<Arc<Console>>,
+    axum::Form(PageTime { path, ms }): axum::Form<PageTime>,
+) -> StatusCode {
+    let Some((page, _)) = pages::resolve(&path) else { return StatusCode::BAD_REQUEST };
+    api.engagement.record_page_time(page.path, Duration::from_millis(ms));
+    StatusCode::NO_CONTENT
 }
 
 async fn submit_form(
