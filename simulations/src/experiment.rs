@@ -4,6 +4,7 @@
 //! All worlds share one format. Every random choice in a run derives from the file and a seed,
 //! which [`crate::plan`] expands into an explicit plan.
 
+mod actor_pattern;
 mod check;
 mod fault;
 mod kind;
@@ -14,6 +15,8 @@ mod tuning;
 mod units;
 mod workload;
 
+pub use actor_pattern::ActorPattern;
+pub(crate) use actor_pattern::{declared_tree, detector_path, event_detector};
 pub use check::{
     InvariantConfig, LIVENESS_INVARIANTS, ProbeMode, SOMETIMES, SteadyState, SteadyStateProbe,
     Threshold,
@@ -22,12 +25,13 @@ pub use fault::{Direction, FaultOptions, PartitionShape, Trigger};
 pub use kind::FaultKind;
 pub use stop::{Limit, StopConditions};
 pub(crate) use stop::{host_available_memory, parse_proc_bytes};
-pub use target::{Role, Target, matches};
+pub use target::{Role, Target};
 pub use topology::{Link, Topology};
 pub use tuning::Tuning;
 pub use units::{DurationRange, MILLI, Micros, Rate, SECOND, ValueRange};
 pub use workload::{OperationMix, Workload, WorkloadKind};
 
+use domain::DetectorKind;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -68,6 +72,29 @@ pub enum WorldKind {
     Processes,
     /// Each of the other worlds.
     All,
+}
+
+/// The detectors that a node of the virtual world has. They are its only actors.
+pub(crate) const VIRTUAL_DETECTORS: [DetectorKind; 3] =
+    [DetectorKind::Forest, DetectorKind::Sequence, DetectorKind::Bayes];
+
+/// The parts of a production node that the virtual world omits or replaces.
+const NOT_MODELLED: [&str; 4] = [
+    "the data path: it routes each event by its entity, but real nodes send a site's events to \
+     one owner",
+    "the real Raft library, storage, connections and TLS",
+    "log parsing, rules, learned models, and all actors except three detectors",
+    "incidents, notifications, playbooks, the archive, tenants and encryption",
+];
+
+impl WorldKind {
+    /// Returns the parts of a node about which a run in this world says nothing.
+    pub const fn not_modelled(self) -> &'static [&'static str] {
+        match self {
+            Self::Virtual => &NOT_MODELLED,
+            Self::InProcess | Self::Processes | Self::All => &[],
+        }
+    }
 }
 
 /// A range of seeds.
@@ -278,9 +305,8 @@ impl Experiment {
     /// Validates the faults in order, because each may refer only to earlier ones.
     fn validate_faults(&self) -> Result<(), Error> {
         let mut ids = BTreeSet::new();
-        for (at, fault) in self.faults.iter().enumerate() {
-            let field = fault.id.clone().unwrap_or_else(|| format!("{}", at + 1));
-            fault.validate(&format!("fault {field}"), &self.topology, &ids)?;
+        for (field, fault) in self.labelled_faults() {
+            fault.validate(&field, &self.topology, &ids)?;
             if let Some(id) = &fault.id
                 && !ids.insert(id.clone())
             {
@@ -288,6 +314,45 @@ impl Experiment {
             }
         }
         Ok(())
+    }
+
+    /// Checks that the world has the actors that the faults name. This is not a part of
+    /// [`Self::validate`], because the command line may choose another world than the file.
+    pub fn check_world(&self) -> Result<(), Error> {
+        if self.world != WorldKind::Virtual {
+            return Ok(());
+        }
+        for (field, fault) in self.labelled_faults() {
+            if let Some(actors) = fault.actors() {
+                let checked = actors.check_modelled(&VIRTUAL_DETECTORS);
+                checked.map_err(|reason| Error::invalid(field, reason))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Describes the keys that belong to other kinds of faults, and therefore have no effect.
+    pub fn warnings(&self) -> Vec<String> {
+        let mut warnings = Vec::new();
+        for (field, fault) in self.labelled_faults() {
+            let kind = fault.kind.name();
+            let own = match fault.kind.keys() {
+                [] => "it has no keys of its own".to_owned(),
+                keys => format!("its keys are {}", keys.join(", ")),
+            };
+            for key in fault.ignored_keys() {
+                warnings.push(format!("{field}: {kind} ignores `{key}`; {own}"));
+            }
+        }
+        warnings
+    }
+
+    /// Returns each fault with the label by which messages refer to it.
+    fn labelled_faults(&self) -> impl Iterator<Item = (String, &FaultOptions)> {
+        self.faults.iter().enumerate().map(|(at, fault)| match &fault.id {
+            Some(id) => (format!("fault {id}"), fault),
+            None => (format!("fault {}", at + 1), fault),
+        })
     }
 }
 

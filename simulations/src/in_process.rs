@@ -112,8 +112,6 @@ pub struct InProcessWorld {
     requests: u64,
     /// Closes when that request has been answered.
     last_proposal: Option<tokio::sync::oneshot::Receiver<()>>,
-    /// Failed actors that have not been seen to restart yet.
-    failed: actors::FailedActors,
     /// The number of sites for which each node holds a lease.
     sites: Vec<u32>,
     /// The findings from the time of healing that some node may still lack.
@@ -177,7 +175,6 @@ impl InProcessWorld {
             fences: SharedFence::default(),
             requests: 0,
             last_proposal: None,
-            failed: actors::FailedActors::default(),
             sites: vec![0; nodes],
             unconverged: None,
             edge: None,

@@ -315,6 +315,7 @@ const IN_PROCESS_GOALS: &[&str] = &[
     "stale-owner-refused",
     "lease-lapsed",
     "snapshot-installed",
+    "supervisor-escalated",
     "disk-error-ended-node",
     "rules-decided",
     "outcome-unknown",

@@ -234,7 +234,7 @@ pub enum JournalEvent {
         limit: u64,
     },
     ActorDown {
-        path: &'static str,
+        path: String,
     },
     /// A reply from an actor arrived after the actor had exited.
     #[serde(rename = "former_answer")]
@@ -242,7 +242,7 @@ pub enum JournalEvent {
         used: bool,
     },
     ActorUp {
-        path: &'static str,
+        path: String,
     },
     /// A digest of a node's findings, with its GC floor and finding count.
     #[serde(rename = "knows")]

@@ -208,6 +208,7 @@ const fn is_in_timeline(event: &JournalEvent) -> bool {
             | JournalEvent::Leads { .. }
             | JournalEvent::Acts { .. }
             | JournalEvent::ActorDown { .. }
+            | JournalEvent::ActorUp { .. }
             | JournalEvent::Broken { .. }
             | JournalEvent::Inconclusive(_)
     )

@@ -4,6 +4,7 @@
 //! it in each world that supports it.
 
 use super::Error;
+use super::actor_pattern::ActorPattern;
 use super::kind::FaultKind;
 use super::target::Target;
 use super::topology::Topology;
@@ -125,6 +126,38 @@ impl FaultOptions {
         self.check_names(topology).or_else(invalid)
     }
 
+    /// Returns the actors that this fault kills or hangs.
+    pub(super) fn actors(&self) -> Option<ActorPattern<'_>> {
+        match (self.kind, &self.target) {
+            (FaultKind::ActorKill | FaultKind::ActorHang, Some(Target::Actor(pattern))) => {
+                Some(ActorPattern::new(pattern))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the keys that are set although this kind of fault does not read them.
+    pub(super) fn ignored_keys(&self) -> Vec<&'static str> {
+        let keys = [
+            // `on` requires this target for every kind.
+            ("target", self.target.as_ref().is_some_and(|target| *target != Target::Subject)),
+            ("sides", !self.sides.is_empty()),
+            ("shape", self.shape.is_some()),
+            ("direction", self.direction != Direction::Both),
+            ("restart", self.restart.is_some()),
+            ("percent", self.percent.is_some()),
+            ("delay", self.delay.is_some()),
+            ("by", self.by.is_some()),
+            ("ppm", self.ppm.is_some()),
+            ("factor", self.factor.is_some()),
+            ("period", self.period.is_some()),
+            ("kbit", self.kbit.is_some()),
+            ("mib", self.mib.is_some()),
+        ];
+        let set = keys.into_iter().filter_map(|(key, is_set)| is_set.then_some(key));
+        set.filter(|key| !self.kind.keys().contains(key)).collect()
+    }
+
     fn check_options(&self) -> Result<(), String> {
         let need = |present: bool, reason: &str| {
             if present { Ok(()) } else { Err(format!("{} needs {reason}", self.kind.name())) }
@@ -156,7 +189,7 @@ impl FaultOptions {
             FaultKind::Bandwidth => need(self.kbit > Some(0), "`kbit` (per second) above 0"),
             FaultKind::MemoryLimit => need(self.mib > Some(0), "`mib` above 0").and(need_nodes()),
             FaultKind::ActorKill | FaultKind::ActorHang => {
-                need(targets_actors, "a `target` such as \"actor:detection/**/sequence\"")
+                need(targets_actors, "a `target` such as \"actor:node/edge/selector\"")
             }
             FaultKind::ClockStep => {
                 let by = self.by.as_deref().ok_or("clock-step needs `by`")?;
@@ -198,18 +231,28 @@ impl FaultOptions {
             })
         };
 
+        let regions = Vec::from_iter(topology.regions.keys().map(String::as_str)).join(", ");
+        let nodes = topology.node_names().join(", ");
+
         // A side may be empty, for example "all other regions" in a single-region cluster.
         let sides = self.sides.iter().filter(|side| !side.is_empty());
         for name in sides.flat_map(|side| side.split('+')) {
             if !is_region(name) && !is_node(name) {
-                return Err(format!("the topology has no region or node `{name}`"));
+                return Err(format!(
+                    "the topology has no region or node `{name}`; expected one of {regions}, \
+                     {nodes}"
+                ));
             }
         }
 
         match &self.target {
-            Some(Target::Region(name)) if !is_region(name) => Err(format!("no region `{name}`")),
-            Some(Target::Node(name)) if !is_node(name) => Err(format!("no node `{name}`")),
-            _ => Ok(()),
+            Some(Target::Region(name)) if !is_region(name) => {
+                Err(format!("no region `{name}`; expected one of {regions}"))
+            }
+            Some(Target::Node(name)) if !is_node(name) => {
+                Err(format!("no node `{name}`; expected one of {nodes}"))
+            }
+            _ => self.actors().map_or(Ok(()), |actors| actors.check()),
         }
     }
 }

@@ -168,6 +168,41 @@ impl FaultKind {
         )
     }
 
+    /// Returns the keys that this kind reads, apart from those that say when it starts and ends.
+    pub const fn keys(self) -> &'static [&'static str] {
+        match self {
+            Self::Partition => &["target", "sides", "shape", "direction"],
+            Self::Flap => &["target", "sides", "shape", "direction", "period"],
+            Self::Delay => &["target", "sides", "shape", "delay"],
+            Self::Loss | Self::Duplicate | Self::Reorder | Self::Corrupt => {
+                &["target", "sides", "shape", "percent"]
+            }
+            Self::Bandwidth => &["target", "sides", "shape", "kbit"],
+            Self::Clog | Self::Reset | Self::HalfOpen => &["target", "sides", "shape"],
+            Self::Kill
+            | Self::PowerCut
+            | Self::DiskError
+            | Self::DiskRot
+            | Self::DiskLost
+            | Self::Upgrade => &["target", "restart"],
+            Self::DiskSlow => &["target", "delay"],
+            Self::ClockStep => &["target", "by"],
+            Self::ClockDrift => &["target", "ppm"],
+            Self::ActorKill | Self::ActorHang | Self::CpuLimit => &["target", "percent"],
+            Self::MemoryLimit => &["target", "mib"],
+            Self::Burst => &["factor"],
+            Self::BadInput => &[],
+            Self::Pause
+            | Self::DiskFull
+            | Self::BrokenModel
+            | Self::Drain
+            | Self::Intruders
+            | Self::NewCertificates
+            | Self::DoubleStart
+            | Self::Zombie => &["target"],
+        }
+    }
+
     /// Returns whether swarm testing may pick this kind in `world`. Kinds that would have no effect
     /// there are excluded.
     /// Swarm testing gives each seed a random subset of the kinds.

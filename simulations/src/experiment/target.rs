@@ -1,5 +1,5 @@
 //! Fault targets, such as `node:eu-1`, `region:us`, `role:raft-leader`, `any:2`, `percent:50` or
-//! `actor:detection/**/sequence`.
+//! `actor:node/edge/selector`.
 //!
 //! A chaos experiment uses them to say where it injects a fault, such as a crash.
 
@@ -29,8 +29,7 @@ pub enum Target {
     /// The node that triggered the fault, for example by becoming leader or owner, or by voting.
     Subject,
     All,
-    /// Actors on all nodes whose supervision tree path matches this glob. `*` matches one segment
-    /// and `**` any number.
+    /// Actors on all nodes whose path matches this [pattern](super::ActorPattern).
     Actor(String),
 }
 
@@ -88,24 +87,3 @@ impl fmt::Display for Target {
 }
 
 super::units::serde_as_text!(Target);
-
-/// Returns whether a supervision tree path matches a glob pattern.
-pub fn matches(pattern: &str, path: &str) -> bool {
-    fn match_segments(pattern: &[&str], path: &[&str]) -> bool {
-        match (pattern.split_first(), path.split_first()) {
-            (None, None) => true,
-            (Some((&"**", rest)), _) => {
-                match_segments(rest, path)
-                    || path.split_first().is_some_and(|(_, deeper)| match_segments(pattern, deeper))
-            }
-            (Some((want, rest)), Some((have, more))) => {
-                (*want == "*" || want == have) && match_segments(rest, more)
-            }
-            _ => false,
-        }
-    }
-
-    let pattern: Vec<&str> = pattern.split('/').collect();
-    let path: Vec<&str> = path.split('/').collect();
-    match_segments(&pattern, &path)
-}

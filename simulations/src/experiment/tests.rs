@@ -33,7 +33,7 @@ fn invalid_file_error_names_field_and_valid_values() {
     let when = parse_error("[[fault]]\nkind = \"kill\"\ntarget = \"all\"");
     assert!(when.contains("one of `at`, `after` and `on`"), "{when}");
     let target = parse_error("[[fault]]\nkind = \"kill\"\nat = \"1s\"\ntarget = \"node:eu-4\"");
-    assert!(target.contains("no node `eu-4`"), "{target}");
+    assert!(target.contains("no node `eu-4`; expected one of eu-1, eu-2"), "{target}");
     let time =
         parse_error("[[fault]]\nkind = \"pause\"\nat = \"1x\"\nfor = \"1s\"\ntarget = \"all\"");
     assert!(time.contains("`1x` is not a duration"), "{time}");
@@ -64,12 +64,10 @@ fn parses_durations_ranges_and_targets() {
 }
 
 #[test]
-fn globs_match_actor_paths() {
-    assert!(matches("detection/**/sequence", "detection/0/sequence"));
-    assert!(matches("**", "detection/0/sequence"));
-    assert!(matches("detection/*/forest", "detection/0/forest"));
-    assert!(!matches("detection/*/forest", "detection/0/sequence"));
-    assert!(!matches("detection/*", "detection/0/sequence"));
+fn library_faults_have_no_ignored_keys() {
+    for (name, text) in library::EXPERIMENTS {
+        assert_eq!(Experiment::parse(text).unwrap().warnings(), [""; 0], "{name}");
+    }
 }
 
 #[test]

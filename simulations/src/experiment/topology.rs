@@ -23,6 +23,14 @@ impl Topology {
         self.regions.values().map(|n| *n as usize).sum()
     }
 
+    pub(super) fn node_names(&self) -> Vec<String> {
+        let mut names = Vec::new();
+        for (region, count) in &self.regions {
+            names.extend((1..=*count).map(|number| format!("{region}-{number}")));
+        }
+        names
+    }
+
     /// Returns the configured voters, or else deals 1, 3 or 5 to the regions in turn. The number is
     /// odd, because one more voter would not tolerate one more failure.
     pub fn voters_by_region(&self) -> BTreeMap<String, u32> {

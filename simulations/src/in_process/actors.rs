@@ -1,27 +1,59 @@
-//! Actor faults: kills or hangs detector actors, and observes their recovery.
+//! Actor faults: kills or hangs any actor of a node's supervision tree, and observes its recovery.
 
 use super::InProcessWorld;
 use super::host::Host;
+use crate::experiment::{ActorPattern, declared_tree, event_detector};
 use crate::journal::JournalEvent;
-use crate::plan::unit;
+use crate::plan::{Micros, unit};
 use actors::detection::detector::fault_points;
 use actors::observe::Directory;
 use actors::ports::Buggify;
 use domain::DetectorKind;
+use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::lock;
-use flow_control::tree::{LifecycleStatus, diff};
+use flow_control::tree::diff;
+use pipeline::supervision_tree::supervisor_policy;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
 /// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const ACTOR_STREAM: u64 = 120;
 
-/// A detector actor: its node and its kind.
-type Detector = (usize, DetectorKind);
+/// An actor that a fault has selected.
+pub(super) struct SelectedActor {
+    node: usize,
+    path: String,
+}
 
-/// Failed actors, with their restart count before the failure.
-pub type FailedActors = BTreeMap<Detector, u64>;
+/// The effects of actor faults on one process.
+#[derive(Default)]
+pub struct ActorFaults {
+    /// The killed actors that have not restarted yet, with their restart count before the kill.
+    failed: BTreeMap<String, u64>,
+    /// The times of the kills, by the path of the supervisor that had to handle them.
+    kills: BTreeMap<String, Vec<Micros>>,
+    /// The paths of the hung actors, by the index of the fault.
+    hung: BTreeMap<usize, Vec<String>>,
+    /// Whether the kills have exceeded a supervisor's restart limit, so that the node must exit.
+    pub has_escalated: bool,
+}
+
+impl ActorFaults {
+    fn count_kill(&mut self, path: &str, now: Micros) {
+        let supervisor = path.rsplit_once('/').zip(supervisor_policy(path));
+        // Nothing restarts the root.
+        let Some(((parent, _), policy)) = supervisor else {
+            self.has_escalated = true;
+            return;
+        };
+
+        let kills = self.kills.entry(parent.to_owned()).or_default();
+        kills.retain(|at| u128::from(now - at) <= policy.intensity.window.as_micros());
+        kills.push(now);
+        self.has_escalated |= kills.len() > policy.intensity.restarts as usize;
+    }
+}
 
 /// The fault points currently enabled in a node's detectors. A fault point is a named place in the
 /// production code that misbehaves on request.
@@ -33,8 +65,8 @@ impl FaultPoints {
         lock(&self.0).insert(point);
     }
 
-    pub fn clear(&self) {
-        lock(&self.0).clear();
+    fn disable(&self, point: &'static str) {
+        lock(&self.0).remove(point);
     }
 }
 
@@ -42,27 +74,6 @@ impl Buggify for FaultPoints {
     fn fires(&self, point: &'static str) -> bool {
         lock(&self.0).contains(point)
     }
-}
-
-/// Returns the path by which experiments address a detector. It matches the virtual world.
-const fn experiment_path(kind: DetectorKind) -> &'static str {
-    match kind {
-        DetectorKind::Forest => "detection/0/forest",
-        DetectorKind::Sequence => "detection/0/sequence",
-        DetectorKind::Bayes => "detection/0/bayes",
-        DetectorKind::Neighbours => "detection/0/neighbours",
-        DetectorKind::Users => "detection/0/users",
-        DetectorKind::Labelled => "detection/0/labelled",
-        DetectorKind::WindowForest | DetectorKind::Pca | DetectorKind::Mixture => {
-            "detection/windows"
-        }
-        DetectorKind::Destinations | DetectorKind::ProcessTrees => "detection/pretrained",
-    }
-}
-
-/// Returns a detector's real path in the node's registry of actors.
-fn directory_path(kind: DetectorKind) -> String {
-    format!("node/detection/shard[0]/detectors/{}", kind.name())
 }
 
 /// Returns a node's registry of actors, or `None` while the node is paused or not running.
@@ -73,75 +84,130 @@ fn directory(host: &Host) -> Option<Directory> {
     host.with_node(|node| node.data.directory().cloned()).flatten()
 }
 
+fn restart_count(directory: &Directory, path: &str) -> Option<u64> {
+    directory.tree(path).map(|actor| actor.restarts)
+}
+
+/// Hangs or releases an actor. A detector of events gets stuck in the middle of a batch. Any other
+/// actor is suspended with all that it supervises, as by `watchfire actors suspend`.
+fn set_hung(host: &Host, path: &str, is_hung: bool) {
+    match event_detector(path).map(|kind| fault_points(kind).stuck) {
+        Some(point) if is_hung => host.fault_points.enable(point),
+        Some(point) => host.fault_points.disable(point),
+        None => {
+            host.with_node(|node| {
+                let change = if is_hung { Directory::suspend } else { Directory::resume };
+                node.data.directory().map(|directory| change(directory, path))
+            });
+        }
+    }
+}
+
 impl InProcessWorld {
-    /// Selects a random `share` of the detectors that match `pattern`.
-    /// The choice depends only on the run's seed and on `fault`, the fault's index in the plan.
-    pub(super) fn detectors(&self, fault: usize, pattern: &str, share: f64) -> Vec<Detector> {
-        let drawn = |node: usize, kind: DetectorKind| {
-            let which = mix64((node * DetectorKind::PER_EVENT.len() + kind as usize) as u64);
-            unit(self.env.plan.draw(ACTOR_STREAM, fault as u64, which))
+    /// Selects a random `share` of the actors that match `pattern`. A supervisor stands for all
+    /// that it supervises. The choice depends only on the run's seed and on `fault`, the fault's
+    /// index in the plan.
+    pub(super) fn select_actors(
+        &self,
+        fault: usize,
+        pattern: &str,
+        share: f64,
+    ) -> Vec<SelectedActor> {
+        let pattern = ActorPattern::new(pattern);
+        let drawn = |node: usize, path: &str| {
+            // Stored seeds depend on the numbering of the detectors.
+            let actor =
+                event_detector(path).map_or(hash_bytes(path.as_bytes()), |kind| kind as u64);
+            let which = actor.wrapping_add((node * DetectorKind::PER_EVENT.len()) as u64);
+            unit(self.env.plan.draw(ACTOR_STREAM, fault as u64, mix64(which)))
         };
 
-        let all =
-            (0..self.hosts.len()).flat_map(|node| DetectorKind::PER_EVENT.map(|kind| (node, kind)));
-        let named =
-            all.filter(|(_, kind)| crate::experiment::matches(pattern, experiment_path(*kind)));
-        named.filter(|(node, kind)| drawn(*node, *kind) < share).collect()
+        let mut selected: Vec<SelectedActor> = Vec::new();
+        for (node, host) in self.hosts.iter().enumerate() {
+            // The list names each supervisor directly before its descendants.
+            let listed = directory(host).and_then(|all| host.with_node(|_| all.list()));
+            for path in listed.into_iter().flatten().map(|actor| actor.path) {
+                let is_covered = selected.last().is_some_and(|last| {
+                    last.node == node && path.starts_with(&format!("{}/", last.path))
+                });
+                if !is_covered && pattern.selects(&path) && drawn(node, &path) < share {
+                    selected.push(SelectedActor { node, path });
+                }
+            }
+        }
+        selected
     }
 
-    /// Kills the selected detectors. Returns the affected nodes.
-    pub(super) fn kill_actors(&mut self, detectors: Vec<Detector>) -> Option<Vec<usize>> {
+    /// Kills the selected actors. Returns the affected nodes.
+    pub(super) fn kill_actors(&mut self, selected: Vec<SelectedActor>) -> Option<Vec<usize>> {
         let mut nodes = BTreeSet::new();
-        for (node, kind) in detectors {
-            let path = directory_path(kind);
-            let Some(directory) = directory(&self.hosts[node]) else { continue };
+        for SelectedActor { node, path } in selected {
+            let host = &mut self.hosts[node];
+            let Some(directory) = directory(host) else { continue };
             let Some(actor) = directory.actor(&path) else { continue };
 
-            let restarts = actor_state(&directory, &path).map_or(0, |state| state.restarts);
-            if self.failed.insert((node, kind), restarts).is_none() {
-                self.record(node, JournalEvent::ActorDown { path: experiment_path(kind) });
+            let restarts = restart_count(&directory, &path).unwrap_or_default();
+            host.with_node(|_| actor.kill());
+            host.actor_faults.count_kill(&path, self.now);
+            if host.actor_faults.failed.insert(path.clone(), restarts).is_none() {
+                self.record(node, JournalEvent::ActorDown { path });
             }
-            self.hosts[node].with_node(|_| actor.kill());
             nodes.insert(node);
         }
         (!nodes.is_empty()).then(|| nodes.into_iter().collect())
     }
 
-    /// Hangs the selected detectors until the fault ends. Returns the affected nodes.
-    pub(super) fn hang_actors(&self, detectors: Vec<Detector>) -> Option<Vec<usize>> {
+    /// Hangs the selected actors until `fault` ends. Returns the affected nodes.
+    pub(super) fn hang_actors(
+        &mut self,
+        fault: usize,
+        selected: Vec<SelectedActor>,
+    ) -> Option<Vec<usize>> {
         let mut nodes = BTreeSet::new();
-        for (node, kind) in detectors {
-            if directory(&self.hosts[node]).is_some() {
-                let stuck = fault_points(kind).stuck;
-                self.hosts[node].fault_points.enable(stuck);
-                nodes.insert(node);
-            }
+        for SelectedActor { node, path } in selected {
+            let host = &mut self.hosts[node];
+            set_hung(host, &path, true);
+            host.actor_faults.hung.entry(fault).or_default().push(path);
+            nodes.insert(node);
         }
         (!nodes.is_empty()).then(|| nodes.into_iter().collect())
     }
 
-    /// Records the failed actors that have restarted.
+    /// Releases the actors that `fault` has hung on a node, unless another fault holds them too.
+    pub(super) fn release_actors(&mut self, fault: usize, node: usize) {
+        let host = &mut self.hosts[node];
+        for path in host.actor_faults.hung.remove(&fault).unwrap_or_default() {
+            set_hung(host, &path, false);
+        }
+        for path in host.actor_faults.hung.values().flatten() {
+            set_hung(host, path, true);
+        }
+    }
+
+    /// Records the killed actors that have restarted.
     pub(super) fn poll_failed_actors(&mut self) {
-        for ((node, kind), before) in std::mem::take(&mut self.failed) {
-            // A node that is down has no actors to wait for.
-            if !self.hosts[node].is_up() {
+        for node in 0..self.hosts.len() {
+            if self.hosts[node].actor_faults.failed.is_empty() {
                 continue;
             }
+            let Some(directory) = directory(&self.hosts[node]) else { continue };
 
-            let state = directory(&self.hosts[node])
-                .and_then(|directory| actor_state(&directory, &directory_path(kind)));
-            if state.is_some_and(|state| state.is_up && state.restarts > before) {
-                self.record(node, JournalEvent::ActorUp { path: experiment_path(kind) });
-            } else {
-                self.failed.insert((node, kind), before);
+            for (path, before) in std::mem::take(&mut self.hosts[node].actor_faults.failed) {
+                // A member of a group, such as a playbook run, leaves the tree when it is done.
+                let has_recovered = restart_count(&directory, &path)
+                    .is_none_or(|restarts| restarts > before && directory.actor(&path).is_some());
+                if has_recovered {
+                    self.record(node, JournalEvent::ActorUp { path });
+                } else {
+                    self.hosts[node].actor_faults.failed.insert(path, before);
+                }
             }
         }
     }
 
     /// Records differences between the live supervision trees and the declared one.
     pub(super) fn check_supervision_trees(&self) {
-        // A simulated node has one shard, and runs in cluster mode.
-        let declared = pipeline::supervision_tree::tree_spec(1);
+        let declared = declared_tree();
         for host in &self.hosts {
             let Some(live) = directory(host).and_then(|all| all.tree("node")) else { continue };
             for difference in diff(&declared, &live) {
@@ -149,14 +215,4 @@ impl InProcessWorld {
             }
         }
     }
-}
-
-struct ActorState {
-    restarts: u64,
-    is_up: bool,
-}
-
-fn actor_state(directory: &Directory, path: &str) -> Option<ActorState> {
-    let found = directory.list().into_iter().find(|listing| listing.path == path)?;
-    Some(ActorState { restarts: found.restarts, is_up: found.status == LifecycleStatus::Up })
 }

@@ -82,7 +82,7 @@ impl FaultInjector for InProcessWorld {
             }
             action => {
                 for &node in nodes {
-                    self.revert_on_node(node, action);
+                    self.revert_on_node(fault, node, action);
                 }
             }
         }
@@ -109,11 +109,11 @@ impl InProcessWorld {
         }
     }
 
-    fn revert_on_node(&mut self, node: usize, action: &FaultAction) {
+    fn revert_on_node(&mut self, fault: usize, node: usize, action: &FaultAction) {
         match action {
             FaultAction::ClockDrift(..) => self.hosts[node].rate = 1.0,
             FaultAction::DiskSlow(..) | FaultAction::DiskFull(_) => self.recover_disk(node),
-            FaultAction::ActorHang(..) => self.hosts[node].fault_points.clear(),
+            FaultAction::ActorHang(..) => self.release_actors(fault, node),
             FaultAction::Zombie(_) => self.replace_zombie(node),
             _ => {}
         }
@@ -141,10 +141,10 @@ impl InProcessWorld {
                 Some(Vec::new())
             }
             FaultAction::ActorKill(Target::Actor(pattern), share) => {
-                self.kill_actors(self.detectors(fault, pattern, *share))
+                self.kill_actors(self.select_actors(fault, pattern, *share))
             }
             FaultAction::ActorHang(Target::Actor(pattern), share) => {
-                self.hang_actors(self.detectors(fault, pattern, *share))
+                self.hang_actors(fault, self.select_actors(fault, pattern, *share))
             }
             _ => self.start_node_fault(fault, action),
         }

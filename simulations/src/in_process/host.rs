@@ -4,7 +4,7 @@
 //! is *stepped*. A *fault point* is a place in the production code that misbehaves on request. The
 //! *journal* is the history of a simulated run, against which invariants are checked.
 
-use super::actors::FaultPoints;
+use super::actors::{ActorFaults, FaultPoints};
 use super::auth::CLUSTER;
 use super::environment::{SetupError, SharedEnv};
 use super::observer::RaftFiles;
@@ -52,6 +52,7 @@ pub struct Host {
     /// The clock rate relative to simulation time.
     pub rate: f64,
     pub fault_points: Arc<FaultPoints>,
+    pub actor_faults: ActorFaults,
 }
 
 fn new_disk(plan: &Plan, index: usize, incarnation: u64) -> Disk {
@@ -79,6 +80,7 @@ impl Host {
             paused: None,
             rate: 1.0,
             fault_points: Arc::default(),
+            actor_faults: ActorFaults::default(),
         }
     }
 
@@ -98,6 +100,7 @@ impl Host {
         self.was_full = lock(&self.disk).is_full;
         self.report = Arc::default();
         self.fault_points = Arc::default();
+        self.actor_faults = ActorFaults::default();
 
         let probes = Probes {
             node: self.index,

@@ -56,6 +56,8 @@ impl InProcessWorld {
 
         if was_full || restart.is_some() {
             self.record(node, JournalEvent::Sometimes("disk-error-ended-node"));
+        } else if self.hosts[node].actor_faults.has_escalated {
+            self.record(node, JournalEvent::Sometimes("supervisor-escalated"));
         } else if !self.can_exit(node) {
             let error = lock(&self.hosts[node].report.error).take();
             self.record_violation("X1", node, error.unwrap_or_default());

@@ -34,11 +34,11 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             JournalEvent::Paused | JournalEvent::Resumed => {
                 last_pause.insert(entry.subject, entry.at);
             }
-            JournalEvent::ActorDown { path } => {
-                down.entry((entry.subject, path)).or_insert(position);
+            JournalEvent::ActorDown { ref path } => {
+                down.entry((entry.subject, path.as_str())).or_insert(position);
             }
-            JournalEvent::ActorUp { path } => {
-                let since = down.remove(&(entry.subject, path));
+            JournalEvent::ActorUp { ref path } => {
+                let since = down.remove(&(entry.subject, path.as_str()));
                 if let Some(since) = since.filter(|since| is_late(*since, entry.at, &last_pause)) {
                     let message = format!("actor {path} failed and took too long to restart");
                     return CheckResult::broken(entry.at, message, [since, position]);
@@ -72,16 +72,16 @@ mod tests {
 
     #[test]
     fn detects_missing_or_late_restart() {
-        let path = "detection/0/forest";
+        let path = || "detection/0/forest".to_owned();
         let mut bench = JournalBuilder::default();
-        bench.record(0, JournalEvent::Up).record(0, JournalEvent::ActorDown { path });
+        bench.record(0, JournalEvent::Up).record(0, JournalEvent::ActorDown { path: path() });
         assert!(!bench.check(&INVARIANT).is_held(), "the actor never restarted");
-        bench.record(0, JournalEvent::ActorUp { path });
+        bench.record(0, JournalEvent::ActorUp { path: path() });
         assert_eq!(bench.check(&INVARIANT), CheckResult::Held(1));
         bench
-            .record(0, JournalEvent::ActorDown { path })
+            .record(0, JournalEvent::ActorDown { path: path() })
             .at(30_000_000)
-            .record(0, JournalEvent::ActorUp { path });
+            .record(0, JournalEvent::ActorUp { path: path() });
         assert!(!bench.check(&INVARIANT).is_held(), "the restart was late");
     }
 

@@ -7,6 +7,7 @@
 use super::detection::{PATHS, VoterState, supervision};
 use super::node::RunningNode;
 use super::{Timer, VirtualWorld};
+use crate::experiment::{ActorPattern, VIRTUAL_DETECTORS, detector_path};
 use crate::journal::JournalEvent;
 use crate::plan::{MILLI, Micros};
 use domain::EventClass;
@@ -26,10 +27,11 @@ impl VirtualWorld<'_> {
         hang: bool,
     ) -> usize {
         let mut hit = 0;
-        for (index, path) in PATHS.iter().enumerate() {
+        let pattern = ActorPattern::new(pattern);
+        for (index, kind) in VIRTUAL_DETECTORS.into_iter().enumerate() {
             // Each pair of node and detector gets its own random number.
             let drawn = mix64(seed ^ mix64((run.index * 8 + index) as u64));
-            if !crate::experiment::matches(pattern, path)
+            if !pattern.selects(&detector_path(kind))
                 || crate::plan::unit(drawn) >= share
                 || run.detection.voters[index] != VoterState::Up
             {
@@ -65,7 +67,7 @@ impl VirtualWorld<'_> {
         reason: ExitReason,
     ) {
         if run.detection.voters[index] != VoterState::Down {
-            self.record(run.index, JournalEvent::ActorDown { path: PATHS[index] });
+            self.record(run.index, JournalEvent::ActorDown { path: PATHS[index].into() });
         }
         run.detection.voters[index] = VoterState::Down;
 
@@ -109,7 +111,7 @@ impl VirtualWorld<'_> {
 
         for (child, path) in PATHS.into_iter().enumerate() {
             if run.detection.voters[child] != VoterState::Down {
-                self.record(run.index, JournalEvent::ActorDown { path });
+                self.record(run.index, JournalEvent::ActorDown { path: path.into() });
                 ended.push(child);
             }
             run.detection.voters[child] = VoterState::Down;

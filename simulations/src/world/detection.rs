@@ -269,7 +269,7 @@ impl VirtualWorld<'_> {
             if run.detection.voters[index] == VoterState::Down {
                 let hangs = run.detection.hang[index];
                 run.detection.voters[index] = if hangs { VoterState::Hung } else { VoterState::Up };
-                self.record(run.index, JournalEvent::ActorUp { path: PATHS[index] });
+                self.record(run.index, JournalEvent::ActorUp { path: PATHS[index].into() });
 
                 let input = flow_control::supervision::SupervisionInput::ChildStarted(index);
                 let local = self.clock(run);

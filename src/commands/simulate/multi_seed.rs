@@ -35,6 +35,11 @@ const STOP_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 pub fn run(arguments: &Run) -> Result<RunVerdict> {
     let mut experiment = load_experiment(&arguments.experiment)?;
     experiment.world = arguments.world.unwrap_or(experiment.world);
+    experiment.check_world().with_context(|| arguments.experiment.clone())?;
+    for warning in experiment.warnings() {
+        eprintln!("warning: {}: {warning}", arguments.experiment);
+    }
+
     let seeds = arguments.seeds.unwrap_or(experiment.seeds);
     if experiment.world != WorldKind::All {
         return run_in_world(&experiment, seeds, arguments, &arguments.output);
