@@ -57,8 +57,9 @@ const POLL_INTERVAL: Micros = 20 * MILLI;
 /// Delay before a process that exited on its own is restarted, as a service manager would do.
 const RESTART_DELAY: Micros = SECOND;
 
-/// Whether runs are reproducible. tokio's RNG can be seeded only in builds that use this
-/// repository's `.cargo/config.toml`.
+/// Whether runs are reproducible. tokio draws the order of `select!` branches and of wake-ups from
+/// a generator that only its unstable API can seed. A crate cannot enable that API for a
+/// dependency, so the flag comes from `.cargo/config.toml`, which `cargo install --git` ignores.
 pub const IS_DETERMINISTIC: bool = cfg!(tokio_unstable);
 
 /// The reason why a cluster could not be formed.

@@ -6,7 +6,8 @@
 pub mod html;
 mod timeline;
 
-use crate::experiment::Experiment;
+use crate::experiment::{Experiment, WorldKind};
+use crate::in_process::IS_DETERMINISTIC;
 use crate::invariants::{self, CheckResult};
 use crate::journal::{JournalEntry, JournalEvent};
 use crate::plan::{Micros, Plan};
@@ -29,6 +30,12 @@ pub struct RunReport {
     pub verdict: RunVerdict,
     #[serde(rename = "doubts")]
     pub inconclusive_reasons: Vec<String>,
+    /// The parts of a node that the run's world omits or replaces.
+    #[serde(default)]
+    pub not_modelled: Vec<String>,
+    /// Whether the seed determined the whole run. Older reports do not say.
+    #[serde(default)]
+    pub reproducible: Option<bool>,
     /// A hash of all delivered events, in hex.
     pub trace_hash: String,
     pub events: u64,
@@ -114,6 +121,25 @@ pub fn name(plan: &Plan, subject: u32) -> String {
     }
 }
 
+/// Formats a measure, which is a percentage if its name ends in `_share`, and otherwise in
+/// microseconds.
+pub fn format_measure(name: &str, value: f64) -> String {
+    if name.ends_with("_share") {
+        format!("{value:.2} %")
+    } else {
+        format!("{:.1} ms", value / 1e3)
+    }
+}
+
+/// Returns whether a seed determines the whole run when this build runs it in `world`.
+pub const fn is_reproducible(world: WorldKind) -> bool {
+    match world {
+        WorldKind::Virtual => true,
+        WorldKind::InProcess => IS_DETERMINISTIC,
+        WorldKind::Processes | WorldKind::All => false,
+    }
+}
+
 /// Builds the report of a run. `control` is the run of the same seed without faults.
 pub fn build(run: &Run, experiment: &Experiment, control: Option<&Run>) -> RunReport {
     let plan = &run.plan;
@@ -126,6 +152,8 @@ pub fn build(run: &Run, experiment: &Experiment, control: Option<&Run>) -> RunRe
         seed: plan.seed,
         verdict: run.verdict(),
         inconclusive_reasons: run.inconclusive_reasons.clone(),
+        not_modelled: plan.world.not_modelled().iter().map(|part| (*part).into()).collect(),
+        reproducible: Some(is_reproducible(plan.world)),
         trace_hash: format!("{:016x}", run.trace),
         events: run.steps,
         plan: plan.clone(),

@@ -27,14 +27,18 @@ use std::process::ExitCode;
 const AFTER_HELP: &str = "\
 Examples:
   watchfire simulate list                                   list the built-in experiments
-  watchfire simulate run explore --seeds 1..200             inject random faults of every kind
-  watchfire simulate run my.toml --out reports              run your own experiment
+  watchfire simulate run whole-node --seeds 1..20           inject random faults into real nodes
+  watchfire simulate run my.toml --world in-process         run your own experiment
   watchfire simulate probe                                  list the faults this host supports
-  watchfire simulate run leader-loss --world processes --seeds 1..3     real nodes, as root
-  watchfire simulate replay reports/explore-17.json         replay up to the violation
-  watchfire simulate shrink reports/explore-17.json         find the smallest failing plan
+  watchfire simulate run leader-loss --world processes --seeds 1..3     real processes, as root
+  watchfire simulate replay reports/whole-node-17.json      replay up to the violation
+  watchfire simulate shrink reports/whole-node-17.json      find the smallest failing plan
 
 Exit codes: 0 pass, 1 fail, 2 inconclusive, 3 usage error.";
+
+/// Names the builds that repeat in-process runs exactly.
+const REPRODUCIBLE_BUILD: &str = "a binary that was built in a clone of the repository, or with \
+    `RUSTFLAGS='--cfg tokio_unstable' cargo install --locked --git URL`";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -68,8 +72,9 @@ pub struct Run {
     /// Inclusive range of seeds [default: the experiment's range]
     #[arg(long, value_name = "FROM..TO", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
-    /// Environment: virtual, in-process, processes (real nodes in network namespaces; one run
-    /// at a time, as root on Linux), or all of them in turn [default: the experiment's world]
+    /// Environment: in-process (real nodes on a simulated network), processes (real nodes in
+    /// network namespaces; one run at a time, as root on Linux), virtual (a simplified model), or
+    /// all of them in turn [default: the experiment's world]
     #[arg(long, value_parser = parse_world)]
     world: Option<WorldKind>,
     /// Keep the directories and logs of real nodes if a run does not pass
@@ -91,7 +96,7 @@ pub struct ExploreArgs {
     /// First seed [default: 1]
     #[arg(long, default_value_t = 1, hide_default_value = true)]
     from: u64,
-    /// Environment to run in: virtual or in-process
+    /// Environment to run in: in-process (real nodes) or virtual (a simplified model)
     #[arg(long, default_value = "virtual", value_parser = parse_world)]
     world: WorldKind,
     #[command(flatten)]
@@ -224,6 +229,16 @@ pub fn simulated_experiments() -> Vec<ExperimentInfo> {
         worlds: worlds(experiment.world),
     });
     all.filter(|known| !known.worlds.is_empty()).collect()
+}
+
+/// Prints what a run in `world` says nothing about.
+fn print_not_modelled(world: WorldKind) {
+    if !world.not_modelled().is_empty() {
+        println!("  use `--world in-process` for real nodes; the virtual world does not model:");
+    }
+    for part in world.not_modelled() {
+        println!("    - {part}");
+    }
 }
 
 /// Loads an experiment from a file, or the built-in one of that name if no such file exists.

@@ -256,8 +256,10 @@ fn user_runs_experiment_and_opens_its_report() {
     ann.click("#experiment-leader-loss a");
     // Select the field's default value first, so that typing replaces it.
     ann.type_into("#experiment-leader-loss [name=seeds]", "\u{e009}a\u{e000}2");
+    ann.click("#experiment-leader-loss label:has([value=virtual])");
     ann.click("#experiment-leader-loss .btn");
     ann.wait_for_text("h1", "2 seeds passed");
+    ann.wait_for_text("#not-modelled", "routes each event by its entity");
 
     ann.click("#seed-1 a");
     ann.wait_for_text("h1", "leader-loss, seed 1");

@@ -55,6 +55,8 @@ mod rules;
 mod search;
 mod search_answers;
 mod sign_ins;
+#[cfg(feature = "simulate")]
+mod simulate;
 mod suppression;
 mod terminal_escapes;
 mod timeline;

@@ -2,7 +2,7 @@
 
 mod svg;
 
-use super::{ReportEntry, RunReport};
+use super::{ReportEntry, RunReport, format_measure};
 use crate::experiment::WorldKind;
 use crate::plan::Micros;
 use crate::run::{Run, RunVerdict};
@@ -81,6 +81,13 @@ fn head(file: &RunReport) -> Markup {
                 }
             }
             @for doubt in &file.inconclusive_reasons { p { "Inconclusive: " (doubt) } }
+            @if !file.not_modelled.is_empty() {
+                p {
+                    "This run used the virtual world. To test real nodes, run the experiment with "
+                    code { "--world in-process" } ". The virtual world does not model:"
+                }
+                ul { @for part in &file.not_modelled { li { (part) } } }
+            }
             p {
                 code { (replay) }
                 button type="button" data-copy=(replay) { "Copy" }
@@ -162,8 +169,7 @@ fn faults(file: &RunReport) -> Markup {
     }
 }
 
-/// Compares the run with its *control*, the same run without faults. A measure is a percentage if
-/// its name ends in `_share`, and otherwise in microseconds.
+/// Compares the run with its *control*, the same run without faults.
 fn numbers(file: &RunReport) -> Markup {
     let operations = &file.operations;
     let control = file.control.as_ref();
@@ -173,13 +179,6 @@ fn numbers(file: &RunReport) -> Markup {
         ("Failed operations", operations.failed, control.map(|run| run.operations.failed)),
         ("Outcome unknown", operations.unknown, control.map(|run| run.operations.unknown)),
     ];
-    let measure = |name: &str, value: f64| {
-        if name.ends_with("_share") {
-            format!("{value:.2} %")
-        } else {
-            format!("{:.1} ms", value / 1e3)
-        }
-    };
 
     html! {
         h2 { "Comparison with the fault-free run" }
@@ -195,10 +194,10 @@ fn numbers(file: &RunReport) -> Markup {
             @for (name, value) in &file.measures {
                 tr {
                     td { (name) }
-                    td.n { (measure(name, *value)) }
+                    td.n { (format_measure(name, *value)) }
                     td.n {
                         @if let Some(there) = control.and_then(|run| run.measures.get(name)) {
-                            (measure(name, *there))
+                            (format_measure(name, *there))
                         }
                     }
                 }

@@ -9,7 +9,10 @@
 //! events. A coverage goal (`sometimes`) is a situation, such as a change of leader, that some seed
 //! should reach for a pass to mean anything.
 
-use super::{ExploreArgs, MutantsArgs, Output, Run, background, load_experiment, real, single_run};
+use super::{
+    ExploreArgs, MutantsArgs, Output, REPRODUCIBLE_BUILD, Run, background, load_experiment,
+    print_not_modelled, real, single_run,
+};
 use crate::prompt::progress_bar;
 use anyhow::{Context, Result, bail};
 use domain::lock;
@@ -112,6 +115,10 @@ fn run_campaign(
 ) -> Result<RunVerdict> {
     std::fs::create_dir_all(&output.out)
         .with_context(|| format!("cannot create {}", output.out.display()))?;
+    if !report::is_reproducible(experiment.world) {
+        eprintln!("warning: these runs cannot be replayed; that needs {REPRODUCIBLE_BUILD}");
+    }
+
     let bar = match seeds.count {
         // `explore` passes all remaining seeds, and is stopped by time.
         count if count > u64::MAX / 2 => progress_bar(None, "{pos} seeds, {per_sec}  {msg}"),
@@ -277,6 +284,7 @@ pub fn as_json(
         "sometimes": campaign.sometimes,
         "missed": campaign.missed_goals(experiment),
         "not_judged": unchecked(experiment.world),
+        "not_modelled": experiment.world.not_modelled(),
         "doubts": campaign.inconclusive_reasons,
         "given_up": campaign.aborted_by,
         "operations": campaign.tally,
@@ -370,9 +378,8 @@ fn print_problems(campaign: &Campaign) {
 }
 
 fn print_coverage(experiment: &Experiment, campaign: &Campaign) {
-    if experiment.world != WorldKind::Virtual {
-        println!("  not checked in this world: {}", unchecked(experiment.world).join(", "));
-    }
+    println!("  not checked in this world: {}", unchecked(experiment.world).join(", "));
+    print_not_modelled(experiment.world);
 
     let goals: Vec<_> =
         SOMETIMES.iter().filter(|(id, _)| is_observable(id, experiment.world)).collect();

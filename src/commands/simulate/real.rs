@@ -268,7 +268,7 @@ pub fn probe(json: bool) -> Result<RunVerdict> {
 /// Returns the error of `shrink` for a run with real nodes.
 pub fn no_shrinking() -> Result<RunVerdict> {
     bail!(
-        "runs with real nodes are not deterministic and cannot be shrunk. Run the report's seed \
-         with `--world virtual`, and shrink the failure if it occurs there too"
+        "runs with real processes are not deterministic and cannot be shrunk. Run the report's \
+         seed with `--world in-process`, and shrink the failure if it occurs there too"
     )
 }

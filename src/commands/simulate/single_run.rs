@@ -6,14 +6,16 @@
 //!
 //! Times are in microseconds since the start of the run. A trace is a hash of a run's events.
 
-use super::{ReplayArgs, ShrinkArgs, background, multi_seed, real};
+use super::{
+    REPRODUCIBLE_BUILD, ReplayArgs, ShrinkArgs, background, multi_seed, print_not_modelled, real,
+};
 use anyhow::{Context, Result, bail};
 use simulations::experiment::WorldKind;
 use simulations::in_process;
 use simulations::invariants::CheckResult;
 use simulations::journal::JournalEntry;
 use simulations::plan::Plan;
-use simulations::report::{FORMAT_VERSION, RunReport, name};
+use simulations::report::{FORMAT_VERSION, RunReport, is_reproducible, name};
 use simulations::run::{Run, RunVerdict};
 use simulations::shrink;
 use simulations::world::{NodeState, VirtualWorld};
@@ -46,7 +48,8 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
     }
 
     let run = Run::execute(&file.plan, &file.experiment);
-    compare_traces(&file, &run);
+    let is_same = compare_traces(&file, &run);
+    print_not_modelled(file.plan.world);
 
     let broken = run.first_violation();
     let until = arguments.until.or(violation_time(&run));
@@ -67,26 +70,48 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
     if let Some((id, CheckResult::Broken { at, message: detail, .. })) = broken {
         println!("\n{id} violated at {:.6} s: {detail}", *at as f64 / 1e6);
     }
-    Ok(run.verdict())
+    Ok(replay_verdict(run.verdict(), is_same))
 }
 
-/// Says whether the replay has reproduced the report's events.
-fn compare_traces(file: &RunReport, run: &Run) {
+/// Returns the result of a replay. One that differs from its report cannot confirm it.
+fn replay_verdict(verdict: RunVerdict, is_same: bool) -> RunVerdict {
+    if is_same { verdict } else { verdict.max(RunVerdict::Inconclusive) }
+}
+
+/// Prints and returns whether the replay has reproduced the report's events.
+fn compare_traces(file: &RunReport, run: &Run) -> bool {
     let trace = format!("{:016x}", run.trace);
     if trace == file.trace_hash {
         println!("seed {}: replayed the same {} events again, trace {trace}", file.seed, run.steps);
-        return;
+        return true;
     }
 
-    if file.plan.world == WorldKind::InProcess && !in_process::IS_DETERMINISTIC {
-        println!("this build cannot replay in-process runs deterministically");
-    }
     println!(
-        "seed {}: the replay differs: trace {trace}, but the report has {}. Other versions of \
-         Watchfire may run a plan differently",
+        "seed {}: the replay differs: trace {trace}, but the report has {}",
         file.seed, file.trace_hash
     );
     print_first_difference(file, run);
+    eprintln!("watchfire: the replay differs: {}", needed_build(file));
+    false
+}
+
+/// Says which build can reproduce a report that this one could not.
+fn needed_build(file: &RunReport) -> String {
+    let version = &file.version;
+    if file.reproducible == Some(false) {
+        format!(
+            "the report is from a build whose runs cannot be replayed. Run seed {} again with \
+             {REPRODUCIBLE_BUILD}",
+            file.seed
+        )
+    } else if is_reproducible(file.plan.world) {
+        format!("an exact replay needs the build of Watchfire {version} that wrote the report")
+    } else {
+        format!(
+            "this build cannot replay in-process runs. Use Watchfire {version}, as \
+             {REPRODUCIBLE_BUILD}"
+        )
+    }
 }
 
 /// Returns the time of a run's first violation, in microseconds.
@@ -124,7 +149,7 @@ fn replay_real(file: &RunReport, arguments: &ReplayArgs) -> Result<RunVerdict> {
     for doubt in &run.inconclusive_reasons {
         println!("inconclusive: {doubt}");
     }
-    Ok(verdict)
+    Ok(replay_verdict(verdict, verdict == file.verdict))
 }
 
 fn print_first_difference(file: &RunReport, run: &Run) {
@@ -186,6 +211,10 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
     let started = Instant::now();
     let Some(shrunk) = shrink::shrink(&file.plan, &file.experiment, arguments.runs) else {
         println!("seed {} violates no invariant: nothing to shrink", file.seed);
+        if file.verdict == RunVerdict::Fail {
+            eprintln!("watchfire: the report's violation did not recur: {}", needed_build(&file));
+            return Ok(RunVerdict::Inconclusive);
+        }
         return Ok(RunVerdict::Pass);
     };
     let run = Run::execute(&shrunk.plan, &file.experiment);

@@ -186,6 +186,9 @@ pub struct RunProgress {
     /// The overall verdict, once the run has finished.
     #[schema(value_type = Option<String>)]
     pub verdict: Option<ExperimentVerdict>,
+    /// The parts of a node that the run's world omits or replaces, once the run has finished.
+    #[serde(default)]
+    pub not_modelled: Vec<String>,
     /// Reports for the failed seeds, the first passing seed and the first inconclusive one.
     #[serde(default)]
     pub reports: Vec<SeedReport>,
@@ -246,6 +249,12 @@ pub enum Error {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn progress_keeps_the_limits_of_the_world() {
+        let line = r#"{"passed":1,"failed":0,"inconclusive":0,"not_modelled":["TLS"]}"#;
+        assert_eq!(RunProgress::parse(line).unwrap().not_modelled, ["TLS"]);
+    }
 
     #[test]
     fn invalid_request_error_names_the_limit() {
