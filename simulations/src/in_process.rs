@@ -404,6 +404,7 @@ impl InProcessWorld {
     }
 
     fn finish(mut self) -> RunOutcome {
+        let traffic = lock(&self.env.net).take_traffic(self.hosts.len());
         for host in &self.hosts {
             self.record_final_state(host);
         }
@@ -434,7 +435,7 @@ impl InProcessWorld {
         // Hosts run one after another within a tick, so their entries may be out of time order.
         journal.entries.sort_by_key(|entry| entry.at);
         let trace = hash_journal(trace, &journal);
-        RunOutcome { journal, trace, steps, skipped: Vec::new() }
+        RunOutcome { journal, trace, steps, traffic, skipped: Vec::new() }
     }
 
     fn start_clients(&mut self, findings: Vec<domain::FindingId>) {

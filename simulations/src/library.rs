@@ -35,6 +35,7 @@ pub const EXPERIMENTS: &[(&str, &str)] = &[
     ("split-region", include_str!("../experiments/split-region.toml")),
     ("split-triage", include_str!("../experiments/split-triage.toml")),
     ("strangers", include_str!("../experiments/strangers.toml")),
+    ("thirty-nodes", include_str!("../experiments/thirty-nodes.toml")),
     ("three-datacenters", include_str!("../experiments/three-datacenters.toml")),
     ("whole-node", include_str!("../experiments/whole-node.toml")),
 ];

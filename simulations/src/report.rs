@@ -12,6 +12,7 @@ use crate::invariants::{self, CheckResult};
 use crate::journal::{JournalEntry, JournalEvent};
 use crate::plan::{Micros, Plan};
 use crate::run::{OperationCounts, Run, RunVerdict};
+use crate::simulator::Traffic;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -47,6 +48,9 @@ pub struct RunReport {
     pub sometimes: Vec<String>,
     /// Metrics, in microseconds or percent.
     pub measures: BTreeMap<String, f64>,
+    /// What each node has sent to the others, by its name. Only the in-process world measures it.
+    #[serde(default)]
+    pub traffic: BTreeMap<String, Traffic>,
     /// The results of the same seed without faults, if it was run.
     pub control: Option<ControlRun>,
     pub recovery: Vec<Recovery>,
@@ -166,6 +170,7 @@ pub fn build(run: &Run, experiment: &Experiment, control: Option<&Run>) -> RunRe
             .collect(),
         sometimes: run.sometimes.iter().map(|goal| (*goal).into()).collect(),
         measures: measures(run),
+        traffic: plan.node_names().into_iter().zip(run.traffic.iter().copied()).collect(),
         control: control.map(|control| ControlRun {
             operations: control.tally,
             measures: measures(control),

@@ -12,8 +12,9 @@ mod service_levels;
 use crate::experiment::{Experiment, ProbeMode, Threshold, WorkloadKind, WorldKind};
 use crate::in_process;
 use crate::invariants::{self, CheckResult};
-use crate::journal::{Journal, JournalEntry, JournalEvent, OperationResult};
-use crate::plan::{FaultAction, Plan};
+use crate::journal::{Journal, JournalEntry, JournalEvent, Operation, OperationResult};
+use crate::plan::{FaultAction, Plan, SECOND};
+use crate::simulator::Traffic;
 use crate::world::{RunOutcome, VirtualWorld};
 use measures::measure;
 use serde::{Deserialize, Serialize};
@@ -50,6 +51,8 @@ pub struct Run {
     pub trace: u64,
     /// Number of delivered events.
     pub steps: u64,
+    /// What each node has sent to the others, if the world measures it.
+    pub traffic: Vec<Traffic>,
     pub results: Vec<(&'static str, CheckResult)>,
     /// The coverage goals reached.
     pub sometimes: BTreeSet<&'static str>,
@@ -80,7 +83,7 @@ impl Run {
     }
 
     pub fn evaluate(plan: &Plan, experiment: &Experiment, outcome: RunOutcome) -> Self {
-        let RunOutcome { journal, trace, steps, skipped } = outcome;
+        let RunOutcome { journal, trace, steps, traffic, skipped } = outcome;
         let mut inconclusive_reasons = inconclusive_reasons(plan, &journal, experiment);
         inconclusive_reasons.extend(skipped);
         let measures = Threshold::MEASURES.map(|name| (name, measure(&journal, name, plan.end())));
@@ -89,6 +92,7 @@ impl Run {
             plan: plan.clone(),
             trace,
             steps,
+            traffic,
             results: invariants::check(plan, &journal, &experiment.invariants),
             sometimes: goals(&journal),
             inconclusive_reasons,
@@ -107,6 +111,25 @@ impl Run {
         } else {
             RunVerdict::Inconclusive
         }
+    }
+
+    /// Returns the mean number of events per second that the cluster acknowledged. It is below the
+    /// experiment's rate if clients had to wait.
+    pub fn acknowledged_event_rate(&self) -> f64 {
+        let mut pending = BTreeMap::new();
+        let mut events = 0;
+        for entry in &self.journal.entries {
+            match entry.event {
+                JournalEvent::Invoked { op, operation: Operation::Ingest { start, end, .. } } => {
+                    pending.insert(op, end - start);
+                }
+                JournalEvent::Completed { op, result: OperationResult::Ingested } => {
+                    events += pending.remove(&op).unwrap_or_default();
+                }
+                _ => {}
+            }
+        }
+        (events * SECOND) as f64 / self.plan.end() as f64
     }
 
     /// Returns the earliest invariant violation.

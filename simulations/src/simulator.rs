@@ -16,5 +16,6 @@ mod stream;
 mod threads;
 mod working_dir;
 
+pub use net::Traffic;
 pub use process::{Environment, Exit, Sink};
 pub use threads::SimThread;

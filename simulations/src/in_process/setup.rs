@@ -63,6 +63,7 @@ impl InProcessWorld {
 
         // The run's time starts now.
         lock(&self.env.observer).started = Some(lock(&self.env.net).now());
+        lock(&self.env.net).take_traffic(self.hosts.len());
         self.now = 0;
         self.due.clear();
         self.schedule_faults();

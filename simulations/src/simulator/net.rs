@@ -14,6 +14,7 @@ use crate::plan::{MILLI, Micros, PlannedLink, SECOND, unit};
 use crate::schedule::LinkFaults;
 use domain::entropy::mix64;
 use domain::lock;
+use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use std::sync::{Arc, Mutex};
@@ -93,6 +94,14 @@ struct Port {
     waker: Option<Waker>,
 }
 
+/// The data that a host has written to its connections, including the overhead of TLS.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Traffic {
+    /// The number of writes. Requests that are queued together share one.
+    pub messages: u64,
+    pub bytes: u64,
+}
+
 /// One direction between two hosts.
 #[derive(Debug, Default)]
 struct Link {
@@ -100,6 +109,7 @@ struct Link {
     planned: Option<PlannedLink>,
     faults: LinkFaults,
     sent: u64,
+    traffic: Traffic,
     /// The time until which the link is busy, if its bandwidth is limited.
     busy_until: Micros,
 }
@@ -194,6 +204,19 @@ impl SimNetwork {
 
     pub fn add_link(&mut self, from: usize, to: usize, planned: PlannedLink) {
         self.links.entry((from, to)).or_default().planned = Some(planned);
+    }
+
+    /// Returns what each of the first `hosts` hosts has sent to the others since the last call.
+    pub fn take_traffic(&mut self, hosts: usize) -> Vec<Traffic> {
+        let mut totals = vec![Traffic::default(); hosts];
+        for (&(from, to), link) in &mut self.links {
+            let traffic = std::mem::take(&mut link.traffic);
+            if from < hosts && to < hosts && from != to {
+                totals[from].messages += traffic.messages;
+                totals[from].bytes += traffic.bytes;
+            }
+        }
+        totals
     }
 
     /// Starts a host step that covers this span of simulation time.

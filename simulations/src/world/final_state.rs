@@ -53,7 +53,7 @@ impl VirtualWorld<'_> {
             journal: self.journal,
             trace: self.trace,
             steps: self.steps,
-            skipped: Vec::new(),
+            ..RunOutcome::default()
         }
     }
 

@@ -209,8 +209,9 @@ fn write(experiment: &Experiment, campaign: &Campaign, output: &Output) -> Resul
     let mut written = Vec::new();
     for run in runs_to_report(campaign) {
         // The control is the same plan without faults, which the report compares the run with.
-        let control = SeedRun::execute(&run.plan.control(), experiment);
-        written.extend(write_one(experiment, run, Some(&control), output)?);
+        let plan = run.plan.control();
+        let control = (plan != run.plan).then(|| SeedRun::execute(&plan, experiment));
+        written.extend(write_one(experiment, run, control.as_ref().or(Some(run)), output)?);
     }
     Ok(written)
 }

@@ -125,6 +125,10 @@ impl SimNetwork {
         }
 
         pipe.in_flight += count;
+        if let Some(link) = self.links.get_mut(&(pipe.from, pipe.to)) {
+            link.traffic.messages += 1;
+            link.traffic.bytes += count as u64;
+        }
         self.send(id, Segment::Bytes(bytes[..count].to_vec()));
         Some(count)
     }
