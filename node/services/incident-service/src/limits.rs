@@ -8,6 +8,11 @@ pub const TICK: Duration = Duration::from_millis(500);
 /// The interval at which changed replicas are compared, which repairs lost messages.
 pub const REPAIR_INTERVAL: Duration = Duration::from_secs(3);
 
+/// The peers that are compared in one round although no message to them was lost. A comparison
+/// takes up to 21 KB, and every change reaches every node, so comparing all pairs would dominate
+/// a large cluster's traffic. Each repaired peer passes a record on, so a few rounds reach all.
+pub const MAX_ROUTINE_REPAIRS: usize = 4;
+
 /// The interval at which unchanged replicas are compared, and obsolete records are looked for.
 pub const SWEEP_INTERVAL: Duration = Duration::from_secs(300);
 

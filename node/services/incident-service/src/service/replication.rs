@@ -1,26 +1,37 @@
 //! Replicates a node's records to all peers.
 //!
 //! A node sends what it writes at once. Anti-entropy repairs the rest: a node sends its digests to
-//! each peer, and then the buckets in which they differ.
+//! a peer, and then the buckets in which they differ. A peer that may have missed a message is
+//! repaired in the next round, and the others take turns.
 //!
 //! *Records* are the stored facts about incidents, and a *bucket* is a group of them with one
 //! digest. A record is *obsolete* if its finding or incident is gone, and a *sweep* removes such
 //! records.
 
 use super::IncidentService;
-use crate::limits::{MAX_RECORDS_PER_MESSAGE, PEER_TIMEOUT, REPAIR_INTERVAL, SWEEP_INTERVAL, TICK};
+use crate::limits::{
+    MAX_RECORDS_PER_MESSAGE, MAX_ROUTINE_REPAIRS, PEER_TIMEOUT, REPAIR_INTERVAL, SWEEP_INTERVAL,
+    TICK,
+};
 use crate::{IncidentRequest, IncidentResponse};
 use cluster::rpc;
 use cluster::topology::Peer;
 use futures_util::future::join_all;
 use incidents::{Record, RecordKey};
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+/// The digest that a peer was last brought up to.
+struct LastRepair {
+    digest: u64,
+    at: Duration,
+}
 
 /// Replicates until the store fails.
 pub(super) async fn run(service: &IncidentService) -> rpc::Error {
     let IncidentService { replica, deps, .. } = service;
-    // The digest that each peer was last brought up to.
-    let mut synced: BTreeMap<u64, u64> = BTreeMap::new();
+    // A peer without an entry may have missed records.
+    let mut synced: BTreeMap<u64, LastRepair> = BTreeMap::new();
     let mut obsolete = BTreeSet::new();
     let mut repaired_at = deps.clock.now();
     let mut swept_at = deps.clock.now();
@@ -32,11 +43,13 @@ pub(super) async fn run(service: &IncidentService) -> rpc::Error {
         }
 
         let now = deps.clock.now();
-        let mut peers = deps.view.live_peers();
-        // A peer that was down may have lost its disk.
-        synced.retain(|node, _| peers.iter().any(|peer| peer.node == *node));
+        let peers = deps.view.live_peers();
         let unsent = replica.take_unsent();
-        join_all(peers.iter().map(|peer| send(service, peer, &unsent))).await;
+        let sent = join_all(peers.iter().map(|peer| send(service, peer, &unsent))).await;
+        // A peer that was down may have lost its disk.
+        let reached = peers.iter().zip(sent).filter_map(|(peer, sent)| sent.map(|()| peer.node));
+        let reached: BTreeSet<u64> = reached.collect();
+        synced.retain(|node, _| reached.contains(node));
 
         if now >= swept_at + SWEEP_INTERVAL {
             synced.clear();
@@ -48,12 +61,40 @@ pub(super) async fn run(service: &IncidentService) -> rpc::Error {
 
         if now >= repaired_at + REPAIR_INTERVAL && !replica.read().is_empty() {
             let digest = replica.read().digest();
-            peers.retain(|peer| synced.get(&peer.node) != Some(&digest));
-            let done = join_all(peers.iter().map(|peer| repair(service, peer, &obsolete))).await;
-            synced.extend(done.into_iter().flatten().map(|node| (node, digest)));
+            let due = due_peers(peers, &synced, digest, deps.view.node_id());
+            synced.retain(|node, _| due.iter().all(|peer| peer.node != *node));
+
+            let done = join_all(due.iter().map(|peer| repair(service, peer, &obsolete))).await;
+            for node in done.into_iter().flatten() {
+                synced.insert(node, LastRepair { digest, at: now });
+            }
             repaired_at = deps.clock.now();
         }
     }
+}
+
+/// Returns the peers to compare with: all that may have missed records, and those that have waited
+/// longest among the others that were not brought up to `digest`.
+fn due_peers(
+    peers: Vec<Peer>,
+    synced: &BTreeMap<u64, LastRepair>,
+    digest: u64,
+    own_id: u64,
+) -> Vec<Peer> {
+    let mut due = Vec::new();
+    let mut routine = Vec::new();
+    for peer in peers {
+        match synced.get(&peer.node) {
+            None => due.push(peer),
+            Some(last) if last.digest != digest => routine.push((last.at, peer)),
+            Some(_) => {}
+        }
+    }
+
+    // Each node starts with its successors, so that they do not all choose the same peers.
+    routine.sort_by_key(|(at, peer)| (*at, peer.node.wrapping_sub(own_id)));
+    due.extend(routine.into_iter().take(MAX_ROUTINE_REPAIRS).map(|(_, peer)| peer));
+    due
 }
 
 async fn call(
@@ -113,4 +154,47 @@ async fn sweep(
     let confirmed: Vec<RecordKey> = current.intersection(obsolete).copied().collect();
     *obsolete = current;
     service.replica.remove(confirmed).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OWN_ID: u64 = 10;
+
+    fn peer_ids() -> impl Iterator<Item = u64> {
+        (1..=30).filter(|node| *node != OWN_ID)
+    }
+
+    fn all_synced() -> BTreeMap<u64, LastRepair> {
+        peer_ids().map(|node| (node, LastRepair { digest: 0, at: Duration::ZERO })).collect()
+    }
+
+    fn due(synced: &BTreeMap<u64, LastRepair>, digest: u64) -> Vec<u64> {
+        let peer = |node| Peer { node, region: String::new(), address: String::new() };
+        let due = due_peers(peer_ids().map(peer).collect(), synced, digest, OWN_ID);
+        due.into_iter().map(|peer| peer.node).collect()
+    }
+
+    #[test]
+    fn replica_that_keeps_changing_compares_its_peers_in_turn() {
+        let mut synced = all_synced();
+        assert_eq!(due(&synced, 1), [11, 12, 13, 14]);
+
+        for digest in 1..=8 {
+            for node in due(&synced, digest) {
+                synced.insert(node, LastRepair { digest, at: Duration::from_secs(digest) });
+            }
+        }
+
+        assert!(synced.values().all(|last| last.digest > 0));
+    }
+
+    #[test]
+    fn peers_that_may_have_missed_records_are_all_compared_at_once() {
+        let mut synced = all_synced();
+        synced.retain(|node, _| *node > 6);
+
+        assert_eq!(due(&synced, 0), [1, 2, 3, 4, 5, 6]);
+    }
 }
