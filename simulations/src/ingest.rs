@@ -4,9 +4,10 @@
 //!
 //! All lines have the same length, so a byte offset maps directly to an event count.
 
+use crate::experiment::WorkloadKind;
 use crate::journal::{GroundTruth, JournalEvent, Operation, OperationResult};
 use crate::operations::{describe_event, pick_node};
-use crate::plan::{FaultAction, Plan};
+use crate::plan::{FaultAction, Plan, SECOND};
 use cluster::transport::Transport;
 use coordination::control_log::sites::default_site;
 use coordination::findings::ReplicatedFinding;
@@ -67,11 +68,12 @@ impl ClientLog {
 
         let mut next = self.acknowledged();
         let end = self.lines;
+        let pace = lines_per_second(plan, workload);
         let read = |buf: &mut Vec<u8>| {
             let before = buf.len();
             for line in next..end {
                 let (host, truth) = describe_event(plan, client, &plan.workloads[workload], line);
-                buf.extend(format_line(line, host, truth).into_bytes());
+                buf.extend(format_line(line, line / pace, host, truth).into_bytes());
             }
             next = end;
             Ok(buf.len() - before)
@@ -86,6 +88,17 @@ impl ClientLog {
     }
 }
 
+/// Returns the number of a client's lines that share a timestamp. Short runs use one, so that they
+/// cover more event time. A measurement of availability and memory needs time to pass as it does
+/// in production.
+fn lines_per_second(plan: &Plan, workload: usize) -> u64 {
+    if !plan.has_workload(WorkloadKind::Availability) {
+        return 1;
+    }
+    let workload = &plan.workloads[workload];
+    (u64::from(workload.batch) * SECOND).div_ceil(workload.every)
+}
+
 /// A rule that matches a known-bad line without any context.
 pub const RULE: &str = "
 title: Logon of a closed account
@@ -98,12 +111,13 @@ detection:
 level: high
 ";
 
-/// Formats a successful login, a login to a closed account, or a failed login.
-fn format_line(line: u64, host: u32, truth: GroundTruth) -> String {
+/// Formats a successful login, a login to a closed account, or a failed login. `elapsed` is the
+/// number of seconds since the start of the log.
+fn format_line(line: u64, elapsed: u64, host: u32, truth: GroundTruth) -> String {
     // The offsets give each number a fixed width.
-    let hour = 10 + line / 3_600 % 10;
-    let minute = line / 60 % 60;
-    let second = line % 60;
+    let hour = 10 + elapsed / 3_600 % 10;
+    let minute = elapsed / 60 % 60;
+    let second = elapsed % 60;
     let process = 100_000 + line % 900_000;
     let port = 10_000 + line % 50_000;
     let octet = |divisor: u32| 100 + host / divisor % 100;
@@ -126,7 +140,7 @@ fn format_line(line: u64, host: u32, truth: GroundTruth) -> String {
 /// Returns `lines` successful logins, one per second, as training data for the detectors.
 pub fn benign_log(lines: u64) -> String {
     let host = |line: u64| domain::entropy::mix64(line / 4) % 64;
-    (0..lines).map(|line| format_line(line, host(line) as u32, GroundTruth::Benign)).collect()
+    (0..lines).map(|line| format_line(line, line, host(line) as u32, GroundTruth::Benign)).collect()
 }
 
 pub fn options() -> parsers::DecoderOptions {
@@ -225,7 +239,7 @@ mod tests {
     fn all_lines_have_equal_length() {
         for (line, host) in [(0, 0), (7, 1), (65_535, 65_535), (9_999_999, 12_345)] {
             for truth in [GroundTruth::Benign, GroundTruth::KnownBad, GroundTruth::Unusual] {
-                let row = format_line(line, host, truth);
+                let row = format_line(line, line, host, truth);
                 assert_eq!(row.len() as u64, LINE_LEN, "{row}");
                 let address = row.split(' ').find(|word| word.starts_with("10."));
                 let entity = Entity::Host(Host::parse(address.unwrap()));

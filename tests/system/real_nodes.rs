@@ -140,8 +140,9 @@ fn availability_is_measured_through_the_api_and_plotted() {
     let probes = "[[workload]]\nkind = 'availability'\nrate = '2/s'\nclients = 1\n";
     fs::write(dir.join("probes.toml"), cluster.replace("9s", "15s") + probes).unwrap();
 
-    run_ok(watchfire(dir).args(["simulate", "run", "probes.toml", "--seeds", "1"]));
+    let printed = run_ok(watchfire(dir).args(["simulate", "run", "probes.toml", "--seeds", "1"]));
 
+    assert!(printed.contains("memory_growth_share"), "{printed}");
     let read = |kind| fs::read_to_string(dir.join(format!("simulate-reports/short-1.{kind}")));
     let report: Value = serde_json::from_str(&read("json").unwrap()).unwrap();
     let measures = &report["measures"];

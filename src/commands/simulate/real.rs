@@ -10,10 +10,11 @@ use anyhow::{Context, Result, bail};
 use domain::lock;
 use serde_json::json;
 use simulations::campaign::Campaign;
-use simulations::experiment::{Experiment, Limit, SeedRange, StopConditions};
+use simulations::experiment::{Experiment, Limit, SeedRange, StopConditions, WorkloadKind};
 use simulations::journal::JournalEvent;
 use simulations::plan::{FaultAction, Plan, expand};
 use simulations::processes::{self, Error, ProcessOptions, ProcessRun, Progress, probe};
+use simulations::report::format_measure;
 use simulations::run::{Run as SeedRun, RunVerdict};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -240,6 +241,13 @@ fn print_run(run: &SeedRun, stats: &HarnessStats) {
         last(&stats.ready),
         last(&stats.tear_down),
     );
+
+    if run.plan.has_workload(WorkloadKind::Availability) {
+        println!("  {:28} {:.0}", "events per second", run.acknowledged_event_rate());
+        for (name, value) in &run.measures {
+            println!("  {name:28} {}", format_measure(name, *value));
+        }
+    }
 }
 
 fn mean(all: &[Duration]) -> f64 {
