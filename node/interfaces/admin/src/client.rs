@@ -217,10 +217,19 @@ impl ClusterClient {
     /// Returns each member's status, including its control log digest. Also includes the contacted
     /// node if it is not a member yet.
     pub async fn statuses(&self) -> Result<NodeResults<NodeStatus>, Error> {
+        self.gather_statuses(true).await
+    }
+
+    /// Like [`Self::statuses`], for frequent callers. A digest makes each node encode its whole
+    /// control log, which grows with the number of users.
+    pub async fn statuses_without_digests(&self) -> Result<NodeResults<NodeStatus>, Error> {
+        self.gather_statuses(false).await
+    }
+
+    async fn gather_statuses(&self, digest: bool) -> Result<NodeResults<NodeStatus>, Error> {
         let first = self.first_reachable().await?.status;
         let request = |node: NodeClient| async move {
-            request_status(&node.transport, &node.address, &ControlRequest::Status { digest: true })
-                .await
+            request_status(&node.transport, &node.address, &ControlRequest::Status { digest }).await
         };
         let mut results = self.broadcast_to(&first, request).await;
         results.entry(first.name.clone()).or_insert(Ok(first));

@@ -92,7 +92,8 @@ async fn cluster_performance(
     cluster: &ClusterClient,
     members: &BTreeSet<String>,
 ) -> Result<Performance, Problem> {
-    let (mut statuses, mut by_node) = tokio::try_join!(cluster.statuses(), cluster.performance())?;
+    let (mut statuses, mut by_node) =
+        tokio::try_join!(cluster.statuses_without_digests(), cluster.performance())?;
     statuses.retain(|name, _| members.contains(name));
     by_node.retain(|name, _| members.contains(name));
 
