@@ -5,6 +5,7 @@
 
 import asyncio
 import json
+import math
 import multiprocessing
 import os
 import random
@@ -16,13 +17,21 @@ import struct
 import subprocess
 import threading
 import time
+from multiprocessing.synchronize import Barrier
 
 from harness import until
 
-EVENTS_PER_SECOND, USERS, REQUESTS_PER_SECOND, STREAMS = 5_000, 1_000, 100, 10_000
-PHASE_SECONDS = int(os.environ.get("WATCHFIRE_PHASE_SECONDS", "60"))
+EVENTS_PER_SECOND = 5_000
+# The numbers of users and of streams.
+SIZES = [100, 1_000, 10_000]
+# Both loads together need two open files for each user, and a container may allow only 20,000.
+MAX_COMBINED_SIZE = 1_000
+# A cluster has at most 2,048 accounts, so beyond this number, users share a session.
+MAX_ACCOUNTS = 2_000
+PHASE_SECONDS = int(os.environ.get("WATCHFIRE_PHASE_SECONDS", "20"))
+REQUEST_INTERVAL = 10
 FINDING_INTERVAL = 2
-TIMED_STREAM_STRIDE = 21
+MAX_TIMED_STREAMS = 500
 SO_TIMESTAMPNS = 35
 
 
@@ -54,28 +63,33 @@ def request_head(path, cookie, extra=""):
     return f"GET {path} HTTP/1.1\r\nHost: 127.0.0.1\r\nCookie: {cookie}\r\n{extra}\r\n".encode()
 
 
-async def browse(port, cookie, paths, first_at, latencies):
+async def browse(connection: tuple[asyncio.StreamReader, asyncio.StreamWriter], cookie: str, paths: list[str],
+                 first_at: float, latencies: dict[str, list[float]]) -> None:
     """Sends requests on a fixed schedule. Latency counts from the time that a request was due."""
-    reader, writer = await asyncio.open_connection("127.0.0.1", port)
-    interval = USERS // REQUESTS_PER_SECOND
-    for due in (first_at + offset for offset in range(0, PHASE_SECONDS, interval)):
+    reader, writer = connection
+    for due in (first_at + offset for offset in range(0, PHASE_SECONDS, REQUEST_INTERVAL)):
         await asyncio.sleep(due - time.monotonic())
         path = random.choice(paths)
         writer.write(request_head(path, cookie))
         head = await reader.readuntil(b"\r\n\r\n")
-        assert head.startswith(b"HTTP/1.1 200"), (path, head)
         await reader.readexactly(int(re.search(rb"content-length: (\d+)", head)[1]))
-        latencies.setdefault(path, []).append(time.monotonic() - due)
+        # An overloaded node may give up on a request, which must not count as a quick answer.
+        is_refused = head.startswith(b"HTTP/1.1 503")
+        assert is_refused or head.startswith(b"HTTP/1.1 200"), (path, head)
+        latencies.setdefault(path, []).append(math.inf if is_refused else time.monotonic() - due)
     writer.close()
 
 
-def measure_requests(port, cookies, paths):
-    async def browse_all():
-        started = time.monotonic() + 2
-        await asyncio.gather(*(browse(port, cookie, paths, started + n / REQUESTS_PER_SECOND, latencies)
+def measure_requests(port: int, cookies: list[str], paths: list[str], start: Barrier) -> None:
+    async def browse_all() -> None:
+        # Connecting all at once would overflow the node's backlog.
+        connections = [await asyncio.open_connection("127.0.0.1", port) for _ in cookies]
+        start.wait()
+        started, spacing = time.monotonic() + 1, REQUEST_INTERVAL / len(cookies)
+        await asyncio.gather(*(browse(connections[n], cookie, paths, started + n * spacing, latencies)
                                for n, cookie in enumerate(cookies)))
 
-    latencies = {}
+    latencies: dict[str, list[float]] = {}
     random.seed(1)
     asyncio.run(browse_all())
     for path in paths:
@@ -125,7 +139,8 @@ def arrival_times(streams, marker):
 def measure_streams(cluster, streams, prefix):
     # Real clients read on their own machines, so only a sample competes with the node for the CPU.
     # The others cannot be timed, because the kernel dates buffered data by its last byte.
-    timed = streams[::TIMED_STREAM_STRIDE]
+    # An odd stride samples both kinds of streams.
+    timed = streams[::len(streams) // MAX_TIMED_STREAMS | 1]
     others = list(set(streams) - set(timed))
     latencies, firsts = [], []
     for number in range(PHASE_SECONDS // FINDING_INTERVAL):
@@ -145,10 +160,11 @@ def measure_streams(cluster, streams, prefix):
 def run(cluster):
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     campaigns = [f"--campaign={kind}:start={start}m" for kind in ("scan", "beacon", "exfiltration") for start in (20, 90)]
-    cluster.run("generate", "--out", "logs", "--format", "zeek-json", "--hosts", 500, "--rate", 60, *campaigns)
+    cluster.run("generate", "--out", "logs", "--format", "zeek-json", "--hosts", 500, "--rate", 60,
+                "--duration", "20h", *campaigns)
     cluster.start(names=["eu-1"])
     port, node = cluster.port + 500, cluster.nodes["eu-1"].pid
-    cookies = [sign_in(cluster, f"user{n}") for n in range(USERS)]
+    accounts = [sign_in(cluster, f"user{n}") for n in range(MAX_ACCOUNTS)]
     for batch in range(10):
         records = (f'{{"EventTime":"2026-01-05T07:00:00Z","Hostname":"pc{batch}-{n}","EventID":1102,"Channel":"Security",'
                    '"SourceName":"Microsoft-Windows-Eventlog"}' for n in range(100))
@@ -166,15 +182,18 @@ def run(cluster):
         with open(f"/proc/{node}/stat") as stat:
             return sum(map(int, stat.read().split()[13:15])) / os.sysconf("SC_CLK_TCK")
 
-    def phase(name, has_users, streams):
+    def phase(name: str, cookies: list[str], streams: list[socket.socket]) -> None:
         print(name, flush=True)
-        started, events, cpu = time.monotonic(), sent.value, cpu_seconds()
-        users = multiprocessing.Process(target=measure_requests, args=(port, cookies, paths), daemon=True)
-        if has_users:
+        start = multiprocessing.Barrier(2, timeout=120)
+        users = multiprocessing.Process(target=measure_requests, args=(port, cookies, paths, start), daemon=True)
+        if cookies:
             users.start()
+            start.wait()
+
+        started, events, cpu = time.monotonic(), sent.value, cpu_seconds()
         if streams:
-            measure_streams(cluster, streams, f"probe{int(has_users)}-")
-        if has_users:
+            measure_streams(cluster, streams, f"probe{len(cookies)}-{len(streams)}-")
+        if cookies:
             users.join()
             assert users.exitcode == 0
         elapsed = time.monotonic() - started
@@ -183,8 +202,15 @@ def run(cluster):
         print(f"  {(sent.value - events) / elapsed:.0f} events/s; the node uses {(cpu_seconds() - cpu) / elapsed:.2f} cores"
               f" and {memory} MiB", flush=True)
 
-    phase("Users", True, [])
-    streams = [open_stream(port, cookies[n % USERS], n % 2) for n in range(STREAMS)]
-    phase("Streams", False, streams)
-    phase("Both", True, streams)
+    for size in SIZES:
+        cookies = [accounts[n % MAX_ACCOUNTS] for n in range(size)]
+        phase(f"{size:,} users", cookies, [])
+        streams = [open_stream(port, cookie, n % 2) for n, cookie in enumerate(cookies)]
+        phase(f"{size:,} streams", [], streams)
+        if size <= MAX_COMBINED_SIZE:
+            phase(f"{size:,} users and streams", cookies, streams)
+        for stream in streams:
+            stream.close()
+
+    assert feeder.is_alive(), "the logs ran out, so the last phases had no load"
     feeder.terminate()

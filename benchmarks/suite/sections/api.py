@@ -1,13 +1,27 @@
 """Tabulates the latency of requests and streams on a busy node."""
 
+import math
 from collections.abc import Iterator
 
 from suite.cluster import run_scenario
 from suite.context import Context, extract
-from suite.page import Table, at_most
+from suite.page import Table, bold
 
-PHASES = {"Users": ["requests"], "Streams": ["streams"], "Both": ["requests", "streams"]}
-GOAL_P95_MILLIS = {"requests": 50, "streams": 100}
+PHASES = {
+    "100 users": ["requests"],
+    "100 streams": ["streams"],
+    "100 users and streams": ["requests", "streams"],
+    "1,000 users": ["requests"],
+    "1,000 streams": ["streams"],
+    "1,000 users and streams": ["requests", "streams"],
+    "10,000 users": ["requests"],
+    "10,000 streams": ["streams"],
+}
+GOAL_P95_MILLIS = {"requests": 50, "streams": 25}
+
+
+def latency(millis: float) -> str:
+    return "Refused" if math.isinf(millis) else f"{millis:,.0f} ms"
 
 
 def measure(context: Context) -> Iterator[Table]:
@@ -21,6 +35,6 @@ def measure(context: Context) -> Iterator[Table]:
             percentiles = extract(rf"{kind}: p50 (\S+), p95 (\S+), p99 (\S+),", report[0])
             p50, p95, p99 = map(float, percentiles.groups())
             goal = GOAL_P95_MILLIS[kind]
-            cells = [f"{p50:.0f} ms", at_most(p95, goal, "{:.0f} ms"), f"{p99:.0f} ms"]
+            cells = [latency(p50), bold(latency(p95), when=p95 > goal), latency(p99)]
             table.add(phase, kind.capitalize(), *cells, f"{goal} ms", report["usage"])
     yield table
