@@ -180,7 +180,7 @@ def refuses_risky_requests(cluster):
     send(cluster, [f"Jan  5 10:00:00 gate3 sshd[7]: Connection closed by 10.2.0.{n % 200} port {n}" for n in range(1_500)])
     until("the records are archived", lambda: "common word" in cluster.try_run("privacy", "erase", "jan").stderr)
     assert "common word" in cluster.try_run("privacy", "erase", "jan", "--yes").stderr
-    send(cluster, [adds_provider(NOW - 600 + n, f"zq.many@d{n}.example") for n in range(8)])
+    send(cluster, [adds_provider(NOW - 600 + n, f"zq.many@d{n}.example") for n in range(500)])
     until("the warning", lambda: "many spellings" in cluster.try_run("privacy", "erase", "zq.many").stderr)
     for name in NODES[1:]:
         cluster.kill(name)
