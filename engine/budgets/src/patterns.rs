@@ -50,6 +50,16 @@ pub fn compiled_size(pattern: &str) -> usize {
     estimate(pattern, automaton_size)
 }
 
+/// Returns whether a pattern certainly compiles, with any flags. The engine's own limit is forty
+/// times this size.
+pub fn is_small_and_valid(pattern: &str) -> bool {
+    const SMALL_BYTES: usize = 256 << 10;
+    const SHORT_LENGTH: usize = 1_024;
+
+    pattern.len() <= SHORT_LENGTH
+        && regex_syntax::parse(pattern).is_ok_and(|parsed| automaton_size(&parsed) <= SMALL_BYTES)
+}
+
 /// Like [`compiled_size`], for a parser's pattern, which may also get lookup tables.
 pub fn compiled_size_with_tables(pattern: &str) -> usize {
     estimate(pattern, |parsed| automaton_size(parsed).saturating_add(table_budget(parsed)))

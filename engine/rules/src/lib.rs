@@ -31,6 +31,7 @@ mod selection;
 mod semantics;
 mod set;
 mod taxonomy;
+mod validation;
 
 pub use budget::{Error as ParseError, estimated_size, parse_within_budget};
 pub use chains::{Chains, Step};

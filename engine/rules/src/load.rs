@@ -13,6 +13,7 @@ use crate::chains::Chains;
 use crate::documents::documents;
 use crate::hit::HitTemplate;
 use crate::semantics::normalize;
+use crate::validation;
 use domain::Text;
 use rsigma_eval::correlation::compile_correlation;
 use rsigma_eval::{CompiledCorrelation, CompiledRule, Engine, GroupByField, compile_rule};
@@ -62,7 +63,7 @@ pub(crate) struct LoadedRule {
 
 impl LoadedRule {
     /// Returns the compiled rule. Regular expressions dominate load time and few rules are ever
-    /// evaluated, so built-in rules are compiled when the first event passes their prefilter.
+    /// evaluated, so each is compiled when the first event passes its prefilter.
     pub fn compiled(&self) -> Option<&CompiledRule> {
         self.compiled.get_or_init(|| compile_rule(&self.rule).ok()).as_ref()
     }
@@ -222,19 +223,13 @@ impl ParsedRules {
         Some(collection)
     }
 
-    /// Prepares a rule. A user's rule is also compiled, so that its errors show at load time.
-    fn compile(
-        &mut self,
-        rule: &mut SigmaRule,
-        origin: Origin,
-    ) -> Result<OnceLock<Option<CompiledRule>>, String> {
+    /// Prepares a rule. A user's rule is also validated, so that its errors show at load time.
+    fn check(&mut self, rule: &mut SigmaRule, origin: Origin) -> Result<(), String> {
         self.prepare(&mut rule.detection, origin)?;
         if origin == Origin::BuiltIn {
-            return Ok(OnceLock::new());
+            return Ok(());
         }
-
-        let compiled = compile_rule(rule).map_err(|error| error.to_string())?;
-        Ok(OnceLock::from(Some(compiled)))
+        validation::validate(rule).map_err(|error| error.to_string())
     }
 
     fn add_rule(
@@ -244,10 +239,9 @@ impl ParsedRules {
         origin: Origin,
         ids: &mut BTreeSet<String>,
     ) {
-        let compiled = match self.compile(&mut rule, origin) {
-            Ok(compiled) => compiled,
-            Err(error) => return self.problem(file, format!("{}: {error}", rule.title)),
-        };
+        if let Err(error) = self.check(&mut rule, origin) {
+            return self.problem(file, format!("{}: {error}", rule.title));
+        }
 
         if rule.id.as_ref().is_some_and(|id| !ids.insert(id.clone())) {
             return self.problem(file, format!("{}: another rule has the same `id`", rule.title));
@@ -260,7 +254,14 @@ impl ParsedRules {
         let template = HitTemplate::new(rule.id.as_deref(), &rule.title, rule.level, &rule.tags)
             .with_credits(rule.author.as_deref(), rule.license.as_deref());
         let file = file.to_owned();
-        self.rules.push(LoadedRule { rule, compiled, template, file, emits: true, feeds: false });
+        self.rules.push(LoadedRule {
+            rule,
+            compiled: OnceLock::new(),
+            template,
+            file,
+            emits: true,
+            feeds: false,
+        });
     }
 
     /// Returns the titles that only rules below Medium have, skipping this many of each kind.
