@@ -48,6 +48,22 @@ pub fn check(text: &str) -> Result<usize, Error> {
     Ok(meter.size)
 }
 
+/// Returns whether a text is within the limits at a glance, which spares most texts the [`check`].
+pub fn is_plain(text: &str) -> bool {
+    let can_grow = (text.contains('&') && text.contains('*')) || text.contains("%TAG");
+
+    // A block collection starts within the indentation and the indicators that begin its line.
+    let lines = text.split(['\n', '\r', '\u{85}', '\u{2028}', '\u{2029}']);
+    let indent = |line: &str| {
+        line.len() - line.trim_start_matches([' ', '\t', '-', '?', ':', '\u{feff}']).len()
+    };
+    let columns = 1 + lines.map(indent).max().unwrap_or(0);
+    let brackets = text.bytes().filter(|byte| matches!(byte, b'[' | b'{')).count();
+
+    // Each can open two levels: a mapping with a list in the same column, or a list with a pair.
+    !can_grow && 2 * (columns + brackets) <= MAX_DEPTH
+}
+
 /// Adds up the expanded size of a text.
 #[derive(Default)]
 struct Meter {
@@ -116,6 +132,23 @@ mod tests {
         assert_eq!(check(&"[']', ".repeat(200)), Err(Error::TooDeep));
         assert_eq!(check(&"- ".repeat(200)), Err(Error::TooDeep));
         assert!(check(&format!("a: '{}'", "[".repeat(200))).is_ok());
+    }
+
+    #[test]
+    fn plain_text_passes_the_check() {
+        assert!(is_plain("title: A\ndetection:\n    selection:\n        - Image: ['*.exe']\n"));
+
+        let staircase = |depth: usize, step: &str| -> String {
+            (0..depth).map(|level| format!("{}{step}", " ".repeat(level))).collect()
+        };
+        for depth in 1..=2 * MAX_DEPTH {
+            let inline = ["[", "{a: ", "[a: ", "- ", "? ", "- ? "].map(|step| step.repeat(depth));
+            let indented = ["a:\n", "-\r", "a:\u{85}"].map(|step| staircase(depth, step));
+            for text in inline.iter().chain(&indented) {
+                assert!(!is_plain(text) || check(text).is_ok(), "{text}");
+            }
+        }
+        assert!(!is_plain("&a [*a]"));
     }
 
     #[test]

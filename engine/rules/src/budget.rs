@@ -41,13 +41,15 @@ pub enum Error {
 
 /// Parses a user's rules, unless their YAML exceeds a limit.
 pub fn parse_within_budget(yaml: &str) -> Result<SigmaCollection, Error> {
-    let size = budgets::yaml::check(yaml)?;
     // With Sigma's `action: global` or `action: repeat`, a document inherits another one's content.
-    // In the worst case, each document is as large as the whole file.
     let shares_parts =
         yaml.contains("action") && (yaml.contains("global") || yaml.contains("repeat"));
-    if shares_parts && size.saturating_mul(yaml.matches("\n---").count()) > MAX_REPEATED_BYTES {
-        return Err(Error::TooManySharedParts);
+    if shares_parts || !budgets::yaml::is_plain(yaml) {
+        let size = budgets::yaml::check(yaml)?;
+        // In the worst case, each document is as large as the whole file.
+        if shares_parts && size.saturating_mul(yaml.matches("\n---").count()) > MAX_REPEATED_BYTES {
+            return Err(Error::TooManySharedParts);
+        }
     }
 
     parse_sigma_yaml(yaml).map_err(|error| Error::Syntax { reason: error.to_string() })
