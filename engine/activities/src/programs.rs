@@ -92,17 +92,15 @@ pub(crate) fn is_one_of(path: &str, names: &[&str]) -> bool {
     names.iter().any(|known| known.eq_ignore_ascii_case(name))
 }
 
-fn contains_folded(text: &str, part: &str) -> bool {
-    text.as_bytes().windows(part.len()).any(|window| window.eq_ignore_ascii_case(part.as_bytes()))
-}
-
 /// Returns whether a program is part of the system or of installed software. A name without a
 /// directory counts as such.
 pub fn is_system_path(path: &str) -> bool {
     let directory = &path[..path.len() - file_name(path).len()];
-    directory.len() <= 1
-        || path.starts_with("/usr/")
-        || SYSTEM_DIRECTORIES.iter().any(|known| contains_folded(path, known))
+    if directory.len() <= 1 || path.starts_with("/usr/") {
+        return true;
+    }
+    let folded = path.to_ascii_lowercase();
+    SYSTEM_DIRECTORIES.iter().any(|known| folded.contains(known))
 }
 
 /// Returns whether a program is a launcher. Malware that only has the name of one is not.
