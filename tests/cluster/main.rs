@@ -29,6 +29,7 @@ mod deliveries;
 mod deploy;
 mod detached;
 mod diagnostics;
+mod divisions;
 mod evidence;
 mod federation;
 mod field_names;

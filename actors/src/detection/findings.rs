@@ -8,7 +8,7 @@
 //! each part in flight. It also sends *barriers*: the sources' read positions at a batch boundary.
 //! A record is written at each barrier, so that a restart resumes exactly after the stored results.
 
-use super::messages::DecidedPart;
+use super::messages::{DecidedPart, DivisionMessage};
 use super::models::{ADOPTION_DELAY, Learner, train};
 use super::observer::VerdictObserver;
 use super::pretrained::{PretrainedInboxes, PretrainedStage};
@@ -53,6 +53,8 @@ pub enum FindingsMessage {
     Barrier { sequence: u64, barrier: Barrier },
     /// The shards match these rules from this sequence number on.
     Rules { from: u64, rules: Arc<RuleSet> },
+    /// Handles a message once all batches before this number are settled.
+    Division { before: u64, message: DivisionMessage },
     /// Requests the changed windows, taints and activities, once all batches before this number
     /// are settled.
     TakeChanges { end: u64, reply: oneshot::Sender<Vec<StateEntry>> },
@@ -168,6 +170,8 @@ pub struct FindingsState {
     barriers: BTreeMap<u64, Barrier>,
     /// Rule sets, keyed by the first batch they apply to.
     rules: BTreeMap<u64, Arc<RuleSet>>,
+    /// The messages about divided sites, each with the first batch that must follow it.
+    division_messages: VecDeque<(u64, DivisionMessage)>,
     /// The results since the last written record.
     record: DetectionRecord,
     /// The index of each finding's next example.
@@ -235,6 +239,19 @@ impl FindingsState {
         self.processor.activities.forget(|step| erasures.covers(step.texts(), step.time));
     }
 
+    /// Switches to the rules that apply from the next batch on, if they have changed.
+    fn adopt_rules(&mut self) {
+        if let Some(rules) = self.rules.remove(&self.next) {
+            self.processor.set_rules(&rules);
+        }
+    }
+
+    /// Moves the watermark to `latest`, but not beyond the `wall` time. Otherwise a log with a
+    /// clock far ahead would close the findings of all other logs.
+    fn advance_watermark(&mut self, latest: Option<Timestamp>, wall: Timestamp) {
+        self.watermark = self.watermark.max(latest.map(|latest| latest.min(wall)));
+    }
+
     fn record_latency(&mut self, latency: Duration) {
         self.latencies.push_back(latency);
         if self.latencies.len() > MAX_LATENCY_SAMPLES {
@@ -252,6 +269,7 @@ impl FindingsState {
             events: span.rows.len() as u64,
             flagged: take(&mut settled.flagged),
             folded: take(&mut settled.aggregated),
+            passed: take(&mut settled.passed),
             verdicts: settled.verdicts,
         });
         self.add_results(settled);
@@ -341,9 +359,7 @@ impl FindingsActor {
         // Settle one batch at a time: a record written between two batches must not contain
         // findings from the later one.
         loop {
-            if let Some(rules) = state.rules.remove(&state.next) {
-                state.processor.set_rules(&rules);
-            }
+            state.adopt_rules();
             let Some(batch) = state.processor.finalize_next() else { break };
             self.on_settled(state, batch).await?;
         }
@@ -388,15 +404,12 @@ impl FindingsActor {
         status.flagged += settled.flagged.len() as u64;
         status.batches += 1;
 
-        // Cap event time at wall time, so that a log with a clock far ahead cannot close the
-        // findings of all other logs.
-        let latest = settled.latest.map(|latest| latest.min(self.clock.wall()));
-        state.watermark = state.watermark.max(latest);
-
+        state.advance_watermark(settled.latest, self.clock.wall());
         state.add_to_record(&mut settled);
         self.observer.on_matches(&settled.observed_matches);
         self.count_losses(state);
         self.learn(state, sequence, settled.training_rows);
+        self.handle_division_messages(state);
         if let Some(barrier) = state.barriers.remove(&state.next) {
             self.write_record(state, &barrier, RecordKind::Intermediate).await?;
         }
@@ -405,6 +418,31 @@ impl FindingsActor {
         state.status.windows = state.windows.monitor.status();
         self.observed.publish(state.status);
         Ok(())
+    }
+
+    /// Handles the messages about divided sites whose earlier batches are all settled.
+    fn handle_division_messages(&self, state: &mut FindingsState) {
+        let next = state.next;
+        while let Some((_, message)) =
+            state.division_messages.pop_front_if(|(before, _)| *before <= next)
+        {
+            match message {
+                DivisionMessage::Role(site, networks) => {
+                    state.processor.set_division(site, networks);
+                }
+                DivisionMessage::Copies(batch, matches) => {
+                    state.pretrained.destinations.observe_copies(&batch);
+                    state.adopt_rules();
+                    state.processor.exceptions = self.exceptions.current();
+
+                    let mut results = state.processor.add_passed(&batch, &matches, next);
+                    state.advance_watermark(results.latest, self.clock.wall());
+                    state.add_results(&mut results);
+                    self.observer.on_matches(&results.observed_matches);
+                    self.count_losses(state);
+                }
+            }
+        }
     }
 
     /// Adds rows to the training sample, and starts training if that is due. The new bundle is
@@ -569,6 +607,7 @@ impl Actor for FindingsActor {
             adopted: 0,
             barriers: BTreeMap::new(),
             rules: BTreeMap::new(),
+            division_messages: VecDeque::new(),
             record: DetectionRecord::default(),
             // The first examples of resumed findings are already stored.
             examples: self
@@ -604,6 +643,10 @@ impl Actor for FindingsActor {
             }
             FindingsMessage::Rules { from, rules } => {
                 state.rules.insert(from, rules);
+            }
+            FindingsMessage::Division { before, message } => {
+                state.division_messages.push_back((before, message));
+                self.handle_division_messages(state);
             }
             FindingsMessage::TakeChanges { end, reply } => {
                 state.captures.push_back((end, reply));

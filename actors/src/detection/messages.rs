@@ -5,13 +5,14 @@
 //! dispatcher.
 
 use crate::mailbox::MessageGuard;
+use detection::processor::DivisionNetworks;
 use domain::verdict::Absence;
-use domain::{DetectorKind, EventBatch, Verdict};
+use domain::{DetectorKind, EventBatch, SiteId, Verdict};
 use features::state::StateEntry;
 use features::{EventContext, FeatureBatch, TableLosses};
 use models::bundle::Bundle;
 use models::detector::BatchScores;
-use rules::{CorrelationInput, RuleMatches, RuleSet};
+use rules::{CorrelationInput, PassedMatch, RuleMatches, RuleSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -89,6 +90,15 @@ pub enum DetectorMessage {
     Abandon,
     /// The scoring thread panicked.
     Panicked(String),
+}
+
+/// A message about a divided site, which the findings actor handles between two batches.
+#[derive(Debug)]
+pub enum DivisionMessage {
+    /// From now on, the site is a division with these networks, or passes no matches to a parent.
+    Role(SiteId, Option<DivisionNetworks>),
+    /// Copies of the events of other parts, and the matches that were passed for some of the rows.
+    Copies(Arc<EventBatch>, Vec<(u32, PassedMatch)>),
 }
 
 /// One shard's part of a batch with its verdicts, as sent to the findings actor.

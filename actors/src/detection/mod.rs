@@ -25,5 +25,6 @@ pub mod requests;
 pub mod windows;
 
 pub use messages::{
-    DecidedPart, DetectorMessage, EnsembleMessage, FeaturesMessage, FeaturizedPart, ShardBatch,
+    DecidedPart, DetectorMessage, DivisionMessage, EnsembleMessage, FeaturesMessage,
+    FeaturizedPart, ShardBatch,
 };

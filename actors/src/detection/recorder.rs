@@ -5,10 +5,11 @@ use domain::exception::{ExceptionId, SuppressionCounts};
 use domain::timeline::Match;
 use domain::{CounterKind, Example, Filings, Finding, FindingId, SourceId, Timestamp};
 use features::state::StateEntry;
+use rules::PassedMatch;
 use std::collections::BTreeMap;
 
 /// The receipt for one scored batch, which proves that each of its events has a verdict.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct BatchReceipt {
     pub source: SourceId,
     /// The segment of the source. A followed log is a chain of files, one per segment.
@@ -21,6 +22,8 @@ pub struct BatchReceipt {
     /// The finding that each flagged event was folded into, with the event's batch index. Events
     /// rejected by a full finding table are omitted.
     pub folded: Vec<(FindingId, u32)>,
+    /// The matches that a division passes to its parent site, with their events' batch indices.
+    pub passed: Vec<(u32, PassedMatch)>,
     /// The hash of all verdicts, in event order.
     pub verdicts: u64,
 }

@@ -11,11 +11,13 @@
 
 mod alerts;
 mod causes;
+mod divisions;
 mod generic;
 mod timeline;
 
 pub use alerts::ModelAlert;
 pub use causes::PlacedStart;
+pub use divisions::DivisionNetworks;
 pub use timeline::{MatchSelection, WantedMatches};
 
 use crate::aggregation::{AggregateOutcome, AggregationLosses, FindingAggregator, classify};
@@ -38,7 +40,9 @@ use domain::{
 use features::FeatureBatch;
 use features::first_seen::facts::VisitFacts;
 use models::calibration::Budget;
-use rules::{CorrelationInput, Correlator, Provenance, ReleasedBatch, Resequencer, RuleSet};
+use rules::{
+    CorrelationInput, Correlator, PassedMatch, Provenance, ReleasedBatch, Resequencer, RuleSet,
+};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use timeline::Membership;
@@ -77,6 +81,8 @@ pub struct FinalizedBatch {
     pub aggregated: Vec<(FindingId, u32)>,
     /// The finding of each alert on an earlier event for which this batch has no row.
     pub late_hits: Vec<FindingId>,
+    /// The matches that a division passes to its parent site, with their batch indices.
+    pub passed: Vec<(u32, PassedMatch)>,
     /// Hash of all verdicts, in event order.
     pub verdicts: u64,
     /// The findings that this batch opened.
@@ -114,6 +120,7 @@ impl FinalizedBatch {
             explained: Vec::new(),
             aggregated: Vec::new(),
             late_hits: Vec::new(),
+            passed: Vec::new(),
             verdicts: 0,
             new: Vec::new(),
             examples: Vec::new(),
@@ -179,6 +186,8 @@ pub struct VerdictProcessor {
     resequencer: Resequencer<ShardVerdict>,
     rules: Arc<RuleSet>,
     correlator: Correlator,
+    /// The sites that pass matches to a parent.
+    divisions: BTreeMap<SiteId, DivisionNetworks>,
     /// The version and attribution of the rules, which are added to the hits in examples.
     provenance: Provenance,
     budget: Budget,
@@ -215,6 +224,7 @@ impl VerdictProcessor {
             resequencer: Resequencer::new(first),
             rules: Arc::clone(rules),
             correlator: Correlator::new(rules),
+            divisions: BTreeMap::new(),
             provenance: rules.provenance(),
             budget,
             thresholds: BTreeMap::new(),
@@ -320,7 +330,7 @@ impl VerdictProcessor {
 
         for (row, scored) in &mut batch.items {
             self.clear_generic_anomaly(*row, scored);
-            self.correlate(*row, scored);
+            self.correlate(*row, scored, &mut finalized);
             let placement = self.place(*row, scored);
             self.finalize_row(*row, scored, placement, &mut finalized);
         }
@@ -330,16 +340,25 @@ impl VerdictProcessor {
 
     /// Adds the hits of the correlations that a row completes to its verdict.
     #[inline]
-    fn correlate(&mut self, row: u32, scored: &mut ShardVerdict) {
-        let features = &scored.features;
-        self.correlator.set_site(features.batch.site);
+    fn correlate(&mut self, row: u32, scored: &mut ShardVerdict, finalized: &mut FinalizedBatch) {
         let Some(input) = &scored.correlation else { return };
-        let hits = self.correlator.feed(input);
+        let features = &scored.features;
+        let event = &features.batch.events[row as usize];
+
+        self.correlator.set_site(features.batch.site);
+        let hits = match self.divisions.get(&features.batch.site) {
+            None => self.correlator.feed(input),
+            Some(networks) => {
+                let anchor = divisions::anchor(event, networks);
+                let (hits, passed) = self.correlator.feed_in_division(input, event, anchor);
+                finalized.passed.extend(passed.map(|own| (row - finalized.span.rows.start, own)));
+                hits
+            }
+        };
         if hits.is_empty() {
             return;
         }
 
-        let event = &features.batch.events[row as usize];
         let threshold = self.threshold(features, event.class());
         let min_severity = min_rule_severity(event, &features.windows[scored.position as usize]);
         scored.verdict.rules.extend(hits);

@@ -30,6 +30,7 @@ mod logon_history;
 mod logon_windows;
 mod logons;
 pub(crate) mod principals;
+mod sharing;
 mod web_scripts;
 mod workload_keys;
 
@@ -49,7 +50,7 @@ use crate::window_fields::{WindowField, WindowValues};
 pub(crate) use attempts::{Attempts, REPORT_FIELDS};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
-use domain::event::{AuthOutcome, Dns, Flow, Process, Value};
+use domain::event::{AuthOutcome, Authentication, Dns, Flow, Process, Value};
 use domain::{Body, Endpoint, Event, EventBatch, MemoryBudget, SiteId, SourceId};
 use floods::{FloodMeter, WatchedNetwork};
 use known_values::{EntityValues, KnownValues, MAX_LISTS};
@@ -59,6 +60,7 @@ pub(crate) use logon_history::LogonHistory;
 pub(crate) use logons::{FailureReports, LogonSource, network_hash};
 use principals::{MAX_PRINCIPALS, PrincipalProfile, PrincipalWindows};
 use serde::{Deserialize, Serialize};
+pub use sharing::{Freshness, news_keys};
 use web_scripts::{WebClient, WebScript};
 use workload_keys::WorkloadKey;
 
@@ -95,6 +97,13 @@ pub(crate) struct DestinationState {
     failed_logons: RotatingWindow<DistinctSketch<4>>,
 }
 
+/// The place where an event of a divided site gets its verdict.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Analysis {
+    Here,
+    Elsewhere,
+}
+
 /// The cross-shard features of one event.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct EventContext {
@@ -118,6 +127,8 @@ pub struct CrossShardState {
     logon_histories: StateTable<LogonHistory>,
     /// Keyed by source and account. Deliveries are reordered within minutes, so this is not saved.
     first_logons: StateTable<later_logons::FirstLogon>,
+    /// Only the retry of a request reads these, so they are not saved either.
+    copied_logons: StateTable<sharing::CopiedLogon>,
     principals: StateTable<PrincipalProfile>,
     principal_windows: StateTable<PrincipalWindows>,
     workload_keys: StateTable<WorkloadKey>,
@@ -165,6 +176,7 @@ impl CrossShardState {
             attempts: StateTable::new(capacity),
             logon_histories: StateTable::new(capacity),
             first_logons: StateTable::new(capacity),
+            copied_logons: StateTable::new(memory.scale(sharing::MAX_COPIED_LOGONS)),
             principals: StateTable::new(principals),
             principal_windows: StateTable::new(principals),
             workload_keys: StateTable::new(capacity),
@@ -246,6 +258,7 @@ impl CrossShardState {
         self.sites.set_site(site);
         self.lateness.marks.set_site(site);
         self.first_logons.set_site(site);
+        self.copied_logons.set_site(site);
     }
 
     pub(crate) fn observe_event(&mut self, source: SourceId, event: &Event) -> EventContext {
@@ -257,23 +270,21 @@ impl CrossShardState {
     /// Counts an event in every table that concerns it, and writes the results to `context`.
     fn fill_context(&mut self, source: SourceId, event: &Event, context: &mut EventContext) {
         let late = self.lateness.is_late(source, event);
-        let cohort = cohort(source, event);
-        if std::mem::replace(&mut self.cohort, cohort) != cohort {
-            for table in self.tables() {
-                table.set_cohort(cohort);
-            }
-        }
         context.late = late;
-        context.cohort = cohort;
+        context.cohort = cohort(source, event);
+        self.select_cohort(context.cohort);
 
         let window = &mut context.window;
         let owner = group_bit(event.entity_id());
         let mut is_failed_logon = false;
         if let Body::Authentication(auth) = &event.body {
-            let report = self.count_attempts(event, auth, owner);
-            self.update_account(event, auth, report.failures, owner, late, window);
-            self.update_logon_source(source, event, auth, report, owner, window);
-            is_failed_logon = report.is_failure;
+            is_failed_logon = match self.copied_logon(source, event) {
+                Some(copied) => {
+                    *window = copied.window;
+                    copied.is_failure
+                }
+                None => self.update_logon(source, event, auth, late, window),
+            };
         } else if let Some(call) = event.api_call() {
             self.update_principal(event, &call, owner, window);
             self.update_workload_key(event, &call, owner, window);
@@ -289,7 +300,7 @@ impl CrossShardState {
         }
 
         self.update_destination(event, is_failed_logon, owner, window);
-        self.update_population(event, owner, window);
+        self.update_population(event, Analysis::Here, owner, window);
 
         let process = event.process();
         if let Some(process) = &process {
@@ -305,6 +316,31 @@ impl CrossShardState {
         if let Some(entity) = Owner::of(event).filter(|_| self.tracks_known_values) {
             self.update_known_values(event, process.as_ref(), entity, owner, window);
         }
+    }
+
+    #[inline]
+    fn select_cohort(&mut self, cohort: u8) {
+        if std::mem::replace(&mut self.cohort, cohort) != cohort {
+            for table in self.tables() {
+                table.set_cohort(cohort);
+            }
+        }
+    }
+
+    /// Counts a logon for its account and its source, and returns whether it has failed.
+    fn update_logon(
+        &mut self,
+        source: SourceId,
+        event: &Event,
+        auth: &Authentication,
+        late: bool,
+        window: &mut WindowValues,
+    ) -> bool {
+        let owner = group_bit(event.entity_id());
+        let report = self.count_attempts(event, auth, owner);
+        self.update_account(event, auth, report.failures, owner, late, window);
+        self.update_logon_source(source, event, auth, report, owner, window);
+        report.is_failure
     }
 
     /// Returns the tables that are keyed by entity. `novelty` and `sites` are left out, because
@@ -377,7 +413,13 @@ impl CrossShardState {
     }
 
     /// Updates the population statistics and sets the fields that compare a host with its baseline.
-    fn update_population(&mut self, event: &Event, owner: u64, window: &mut WindowValues) {
+    fn update_population(
+        &mut self,
+        event: &Event,
+        analysis: Analysis,
+        owner: u64,
+        window: &mut WindowValues,
+    ) {
         let (Some(src), Some(dst)) = (&event.src, &event.dst) else { return };
         let from = src.host.hash64();
         // Some sites use public addresses internally, which their sensor marks as local.
@@ -386,14 +428,20 @@ impl CrossShardState {
 
         match &event.body {
             Body::Flow(flow) => {
+                let to = dst.host.hash64();
                 let inside = event.is_dst_internal();
                 // A closed port does not make the host a server.
                 if inside && !flow.state.is_failed() && flow.received().unwrap_or(0) > 0 {
-                    self.host_profile(dst.host.hash64(), owner, event)
+                    self.host_profile(to, owner, event)
                         .record_client(from, is_local, dst, event.time);
                 }
                 if is_local {
-                    self.update_flow(event, flow, from, inside, owner, window);
+                    let site = self.update_flow(event, flow, from, inside, owner, window);
+                    // A profile also marks a public address as internal.
+                    if analysis == Analysis::Here || !src.host.is_internal() {
+                        let profile = self.host_profile(from, owner, event);
+                        profile.record_connection(to, inside, flow, event.time, &site);
+                    }
                 }
             }
             Body::Dns(dns) if is_local => self.update_dns(event, dns, from, owner, window),
@@ -447,6 +495,7 @@ impl CrossShardState {
     }
 
     /// Records a flow from the internal host `from`, and sets the prevalence of an external server.
+    /// Returns the site's hosts.
     fn update_flow(
         &mut self,
         event: &Event,
@@ -455,25 +504,17 @@ impl CrossShardState {
         is_dst_internal: bool,
         owner: u64,
         window: &mut WindowValues,
-    ) {
-        let Some(dst) = &event.dst else { return };
-        let to = dst.host.hash64();
+    ) -> SiteHosts {
         let is_answered = flow.received().unwrap_or(0) > 0;
         // Only a host that gets answers counts toward the size of the site.
         let site = self.site(is_answered.then_some(from), owner, event);
 
-        if !is_dst_internal {
-            let prevalence = self.prevalence_mut(to, owner, event);
+        if !is_dst_internal && let Some(dst) = &event.dst {
+            let prevalence = self.prevalence_mut(dst.host.hash64(), owner, event);
             prevalence.add(from, event.time);
             window.set(WindowField::DstFollowers, prevalence.share(&site));
         }
-        self.host_profile(from, owner, event).record_connection(
-            to,
-            is_dst_internal,
-            flow,
-            event.time,
-            &site,
-        );
+        site
     }
 
     /// Sets the prevalence of a server name, and whether the request leaves the organization.

@@ -20,13 +20,15 @@ pub(crate) use traits::TRAITS;
 use crate::alert::{Judgment, Outcome};
 use crate::threshold::Thresholds;
 use detection::summary::summarize;
+use domain::entropy::mix64;
 use domain::event::RawRef;
 use domain::{
     DetectorKind, Event, EventBatch, FindingClass, MemoryBudget, Severity, SiteId, SourceId,
     Timestamp,
 };
+use features::cross_shard::Freshness;
 use features::state::StateEntry;
-use sighting::{Connection, Sighting};
+use sighting::{Connection, Sighting, address_key};
 use state::Suspicion;
 use std::collections::{BTreeMap, VecDeque};
 use std::f32::consts::LOG10_2;
@@ -169,6 +171,26 @@ impl Destinations {
         due.into_iter().filter_map(|candidate| self.with_inputs(candidate)).collect()
     }
 
+    /// Follows copies of events that another part of a divided site analyzes. They name addresses
+    /// and make them popular, but their own part judges them.
+    pub fn observe_copies(&mut self, batch: &EventBatch) {
+        self.set_site(batch.site);
+        let queue = self.queues.entry(batch.site).or_default();
+        for event in &batch.events {
+            match Sighting::of(event) {
+                None => {}
+                Some(Sighting::Lookup(lookup)) => {
+                    self.tables.add_lookup(event, &lookup);
+                    if lookup.is_complete {
+                        queue.latest_answer = Some((batch.source, event.time));
+                    }
+                }
+                Some(Sighting::Object(id, own)) => self.tables.add_object(id, own),
+                Some(Sighting::Connection(connection)) => _ = self.tables.add_user(&connection),
+            }
+        }
+    }
+
     /// Returns the candidates that still wait at the selected sites, whose logs have ended.
     pub fn take_waiting(
         &mut self,
@@ -298,6 +320,25 @@ impl Destinations {
             });
         }
     }
+}
+
+/// Returns a key that is equal for events which say the same about a destination, or `None` for an
+/// event that says nothing. The other parts of a divided site need only one event with each key.
+pub fn news_key(event: &Event) -> Option<u64> {
+    Some(match Sighting::of(event)? {
+        Sighting::Lookup(lookup) => {
+            let addresses = lookup.addresses.iter().map(|address| address_key(*address));
+            // A resolver rotates the order of its answers.
+            let fact = addresses.fold(lookup.is_complete.into(), u64::wrapping_add);
+            // Candidates wait for a recent answer.
+            Freshness::Minutes.key(fact, event)
+        }
+        Sighting::Object(id, _) => Freshness::Hours.key(id, event),
+        Sighting::Connection(connection) => {
+            let client = mix64(connection.client ^ u64::from(connection.is_named));
+            Freshness::Hours.key(!client ^ connection.server(), event)
+        }
+    })
 }
 
 const fn class_of(traits: Traits) -> FindingClass {

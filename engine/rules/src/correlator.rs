@@ -7,10 +7,12 @@
 
 use crate::correlation_input::{CorrelationInput, FieldValue};
 use crate::correlation_state::{CorrelationStates, FiredCorrelation};
+use crate::divisions::{Anchor, PassedMatch, anchors, referenced_index};
 use crate::hit::format_number;
 use crate::load::{LoadedCorrelation, correlation_key, rule_key};
 use crate::set::RuleSet;
-use domain::{RuleHit, SiteId, Text};
+use domain::entity::hash_bytes;
+use domain::{Event, RuleHit, SiteId, Text};
 use rsigma_eval::EventValue;
 use rsigma_parser::CorrelationType;
 use std::borrow::Cow;
@@ -39,6 +41,8 @@ enum FieldsEvent<'a> {
     Input(&'a [Box<str>], &'a [(u32, FieldValue)]),
     /// The names and values of a fired correlation's group.
     Fired(&'a [(String, String)]),
+    /// The values of a passed match, by the hashes of their names.
+    Passed(&'a [(u64, FieldValue)]),
 }
 
 impl rsigma_eval::Event for FieldsEvent<'_> {
@@ -52,6 +56,10 @@ impl rsigma_eval::Event for FieldsEvent<'_> {
                 .iter()
                 .find(|(name, _)| name == path)
                 .map(|(_, value)| EventValue::Str(Cow::Borrowed(value))),
+            Self::Passed(fields) => {
+                let wanted = hash_bytes(path.as_bytes());
+                fields.iter().find(|(name, _)| *name == wanted).map(|(_, value)| value.borrow())
+            }
         }
     }
 
@@ -68,6 +76,14 @@ impl rsigma_eval::Event for FieldsEvent<'_> {
     }
 }
 
+/// Selects correlations by their anchor.
+type Selector = dyn Fn(Option<Anchor>) -> bool;
+
+/// Returns whether a division has all events of the group that an event joins in a correlation.
+fn is_local(correlation: Option<Anchor>, event: Option<Anchor>) -> bool {
+    correlation.is_some() && correlation == event
+}
+
 /// The state of all correlations of a node.
 #[derive(Debug)]
 pub struct Correlator {
@@ -77,6 +93,10 @@ pub struct Correlator {
     by_rule: BTreeMap<u32, Vec<u16>>,
     /// For each correlation index, the correlations that refer to it.
     by_correlation: BTreeMap<u16, Vec<u16>>,
+    /// For each rule in `by_rule`, the hash of its ID.
+    rule_ids: BTreeMap<u32, u64>,
+    /// The anchor of each correlation.
+    anchors: Vec<Option<Anchor>>,
     states: CorrelationStates,
     inputs: u64,
     hits: u64,
@@ -90,14 +110,11 @@ impl Correlator {
         let mut by_rule: BTreeMap<u32, Vec<u16>> = BTreeMap::new();
         let mut by_correlation: BTreeMap<u16, Vec<u16>> = BTreeMap::new();
         for (index, correlation) in set.correlations.iter().enumerate() {
-            // A key is `r12` for rule 12 or `c3` for correlation 3. The loader generates them, so
-            // the numbers always parse.
             for key in &correlation.compiled.rule_refs {
-                if let Some(rule) = key.strip_prefix('r') {
-                    by_rule.entry(rule.parse().unwrap_or(u32::MAX)).or_default().push(index as u16);
-                } else if let Some(lower) = key.strip_prefix('c') {
-                    let lower = lower.parse().unwrap_or(u16::MAX);
-                    by_correlation.entry(lower).or_default().push(index as u16);
+                if let Some(rule) = referenced_index(key, 'r') {
+                    by_rule.entry(rule as u32).or_default().push(index as u16);
+                } else if let Some(lower) = referenced_index(key, 'c') {
+                    by_correlation.entry(lower as u16).or_default().push(index as u16);
                 }
             }
         }
@@ -107,7 +124,10 @@ impl Correlator {
             indices.dedup();
         }
 
+        let id_of = |rule: u32| hash_bytes(set.rules[rule as usize].template.id.as_bytes());
         Self {
+            rule_ids: by_rule.keys().map(|rule| (*rule, id_of(*rule))).collect(),
+            anchors: anchors(&set.rules, &set.correlations),
             correlations: Arc::clone(&set.correlations),
             names: Arc::clone(&set.names),
             by_rule,
@@ -126,31 +146,113 @@ impl Correlator {
 
     /// Processes the next input and returns the hits of the correlations that it satisfies.
     pub fn feed(&mut self, input: &CorrelationInput) -> Vec<RuleHit> {
-        let mut hits = self.feed_own(input);
+        let mut hits = self.feed_own(input, &|_| true);
         if let Some((system, input)) = &input.hosts {
-            let new = || Self::new(RuleSet::host_rules(*system));
-            let host_rules = self.hosts.entry(*system).or_insert_with(new);
-            host_rules.set_site(self.states.site);
-            hits.extend(host_rules.feed_own(input));
+            hits.extend(self.host_correlator(*system).feed_own(input, &|_| true));
         }
         hits
     }
 
-    /// Like [`Self::feed`], without the built-in host rules.
-    fn feed_own(&mut self, input: &CorrelationInput) -> Vec<RuleHit> {
-        self.inputs += 1;
-        let secs = input.time.secs();
-        let correlations = Arc::clone(&self.correlations);
+    /// Like [`Self::feed`] in a division, which evaluates only the correlations with the event's
+    /// `anchor`. Also returns the match for the parent site, if other correlations count the event.
+    pub fn feed_in_division(
+        &mut self,
+        input: &CorrelationInput,
+        event: &Event,
+        anchor: Option<Anchor>,
+    ) -> (Vec<RuleHit>, Option<PassedMatch>) {
+        let is_local = move |own| is_local(own, anchor);
+        let fingerprint = PassedMatch::fingerprint_of(event);
+        let mut passed = PassedMatch { fingerprint, anchor, rules: Vec::new(), fields: Vec::new() };
+
+        let mut hits = self.feed_own(input, &is_local);
+        self.pass(input, &mut passed);
+        if let Some((system, input)) = &input.hosts {
+            let host_rules = self.host_correlator(*system);
+            hits.extend(host_rules.feed_own(input, &is_local));
+            host_rules.pass(input, &mut passed);
+        }
+        (hits, Some(passed).filter(|passed| !passed.rules.is_empty()))
+    }
+
+    /// Adds the rules and fields of `input` to `passed`, if the parent site needs them.
+    fn pass(&self, input: &CorrelationInput, passed: &mut PassedMatch) {
+        let anchor = passed.anchor;
+        let is_passed = |rule: &&u32| {
+            let mut correlations = self.by_rule.get(rule).into_iter().flatten();
+            correlations.any(|index| !is_local(self.anchors[usize::from(*index)], anchor))
+        };
+        let rules_before = passed.rules.len();
+        let rules = input.rules.iter().filter(is_passed);
+        passed.rules.extend(rules.filter_map(|rule| self.rule_ids.get(rule)));
+
+        if passed.rules.len() > rules_before {
+            passed.fields.extend(input.fields.iter().map(|(index, value)| {
+                (hash_bytes(self.names[*index as usize].as_bytes()), value.clone())
+            }));
+        }
+    }
+
+    /// Processes the match that a division has passed for `event`. `set` must be the rule set for
+    /// which this correlator was created.
+    pub fn feed_passed(
+        &mut self,
+        passed: &PassedMatch,
+        event: &Event,
+        set: &RuleSet,
+    ) -> Vec<RuleHit> {
+        let secs = event.time.secs();
+        let mut hits = self.feed_own_passed(passed, secs);
+        if let Some(system) = set.host_system(event) {
+            hits.extend(self.host_correlator(system).feed_own_passed(passed, secs));
+        }
+        hits
+    }
+
+    /// Returns the correlator of the built-in host rules at index `system`, for the selected site.
+    fn host_correlator(&mut self, system: usize) -> &mut Self {
+        let new = || Self::new(RuleSet::host_rules(system));
+        let correlator = self.hosts.entry(system).or_insert_with(new);
+        correlator.set_site(self.states.site);
+        correlator
+    }
+
+    fn feed_own(&mut self, input: &CorrelationInput, is_selected: &Selector) -> Vec<RuleHit> {
         let names = Arc::clone(&self.names);
         let event = FieldsEvent::Input(&names, &input.fields);
+        self.update(&input.rules, &event, input.time.secs(), is_selected)
+    }
+
+    fn feed_own_passed(&mut self, passed: &PassedMatch, secs: i64) -> Vec<RuleHit> {
+        let known = self.rule_ids.iter().filter(|(_, id)| passed.rules.contains(id));
+        let rules: Vec<u32> = known.map(|(rule, _)| *rule).collect();
+        let anchor = passed.anchor;
+        let event = FieldsEvent::Passed(&passed.fields);
+        self.update(&rules, &event, secs, &move |own| !is_local(own, anchor))
+    }
+
+    /// Counts an event that matched `rules` in the selected correlations, apart from those of the
+    /// built-in host rules.
+    fn update(
+        &mut self,
+        rules: &[u32],
+        event: &FieldsEvent<'_>,
+        secs: i64,
+        is_selected: &Selector,
+    ) -> Vec<RuleHit> {
+        self.inputs += 1;
+        let correlations = Arc::clone(&self.correlations);
 
         let mut fired: Vec<(u16, FiredCorrelation)> = Vec::new();
-        for &rule in &input.rules {
+        for &rule in rules {
             let Some(indices) = self.by_rule.get(&rule) else { continue };
             let key = rule_key(rule as usize);
             for &index in indices {
+                if !is_selected(self.anchors[usize::from(index)]) {
+                    continue;
+                }
                 let correlation = &correlations[usize::from(index)].compiled;
-                if let Some(result) = self.states.update(index, correlation, &key, &event, secs) {
+                if let Some(result) = self.states.update(index, correlation, &key, event, secs) {
                     fired.push((index, result));
                 }
             }

@@ -152,7 +152,7 @@ pub struct RuleMatches {
 
 /// A set of rules, immutable and shared by all shards.
 pub struct RuleSet {
-    rules: Vec<LoadedRule>,
+    pub(crate) rules: Vec<LoadedRule>,
     /// Per rule, the indices in `names` of the fields that correlations read.
     reads: Vec<Box<[u32]>>,
     /// One group per log source.
@@ -379,6 +379,11 @@ impl RuleSet {
         self.own_rules().chain(hosts.iter().flat_map(|hosts| hosts.own_rules()))
     }
 
+    /// Returns the index of the built-in host rules that this set applies to `event`, if any.
+    pub(crate) fn host_system(&self, event: &domain::Event) -> Option<usize> {
+        system_index(event).filter(|_| self.includes_host_rules)
+    }
+
     /// Returns the built-in host rules for the operating system at index `system`.
     pub(crate) fn host_rules(system: usize) -> &'static Self {
         &HOST_RULES[system]
@@ -433,7 +438,7 @@ impl RuleSet {
 
     /// Returns the number of rules that are routed to this kind of event.
     pub fn routed_count(&self, event: &domain::Event) -> usize {
-        let hosts = system_index(event).filter(|_| self.includes_host_rules).map(Self::host_rules);
+        let hosts = self.host_system(event).map(Self::host_rules);
         let own = self
             .router
             .route(event)
@@ -444,8 +449,7 @@ impl RuleSet {
 
     /// Returns this set and the built-in host rules that apply to `event`.
     fn sets_for(&self, event: &domain::Event) -> impl Iterator<Item = &Self> {
-        let system = system_index(event).filter(|_| self.includes_host_rules);
-        std::iter::once(self).chain(system.map(Self::host_rules))
+        std::iter::once(self).chain(self.host_system(event).map(Self::host_rules))
     }
 
     /// Returns the intent that the rule of a hit on `event` declares.
@@ -477,9 +481,7 @@ impl RuleSet {
     /// Returns the hits and the correlation input for one event.
     pub fn evaluate(&self, view: &EventView<'_>) -> RuleMatches {
         let mut matched = self.evaluate_own(view);
-        if self.includes_host_rules
-            && let Some(system) = system_index(view.event())
-        {
+        if let Some(system) = self.host_system(view.event()) {
             let host_matches = Self::host_rules(system).evaluate_own(view);
             matched.hits.extend(host_matches.hits);
             if let Some(host_input) = host_matches.correlation {

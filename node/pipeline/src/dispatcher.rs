@@ -15,9 +15,10 @@
 use actors::detection::findings::{Barrier, FindingsMessage};
 use actors::detection::models::ModelHost;
 use actors::detection::provider::ValueProvider;
-use actors::detection::{FeaturesMessage, ShardBatch};
+use actors::detection::{DivisionMessage, FeaturesMessage, ShardBatch};
 use actors::mailbox::{CreditedRef, Inbox};
 use actors::ports::Clock;
+use detection::processor::DivisionNetworks;
 use domain::entropy::mix64;
 use domain::limits::{FINITE_JOIN_FACTOR, JOINED_EVENTS, MAX_BATCH_EVENTS, MAX_JOINED_BATCHES};
 use domain::{EntityId, EventBatch, SiteId};
@@ -27,7 +28,7 @@ use features::state::StateEntry;
 use features::{CrossShardState, EventContext};
 use models::bundle::Bundle;
 use parsers::{MAX_BATCH_WEIGHT, weight};
-use rules::RuleSet;
+use rules::{PassedMatch, RuleSet};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -99,6 +100,8 @@ pub struct ShardDispatcher {
     rules: Arc<dyn ValueProvider<RuleSet>>,
     /// The rules that were last announced to the findings actor.
     last_rules: Option<Arc<RuleSet>>,
+    /// The roles of sites that were last announced to it.
+    divisions: BTreeMap<SiteId, Option<DivisionNetworks>>,
     clock: Arc<dyn Clock>,
 }
 
@@ -124,6 +127,7 @@ impl ShardDispatcher {
             findings,
             models,
             last_rules: None,
+            divisions: BTreeMap::new(),
             rules,
             clock,
         }
@@ -168,14 +172,7 @@ impl ShardDispatcher {
         self.dispatched += 1;
         self.events += batch.events.len() as u64;
 
-        let networks = self.networks.current();
-        let tables = rules.context.current();
-        // Attribute relayed requests to their clients first, so that the next steps describe the
-        // client and not the proxy.
-        tables.follow_proxies(&mut batch.events, networks.networks());
-        self.cross_shard.mark_internal(&mut batch, &networks);
-        tables.enrich(&mut batch.events);
-
+        self.add_context(&mut batch, &rules);
         let weight: usize = batch.events.iter().map(weight).sum();
         // Latency does not matter for finite sources, so they get larger messages.
         let scale = if self.wait_for_models { FINITE_JOIN_FACTOR } else { 1 };
@@ -194,6 +191,38 @@ impl ShardDispatcher {
         if self.pending.as_ref().is_some_and(|pending| pending.is_full(scale)) {
             self.flush().await;
         }
+    }
+
+    fn add_context(&self, batch: &mut EventBatch, rules: &RuleSet) {
+        let networks = self.networks.current();
+        let tables = rules.context.current();
+        // Attribute relayed requests to their clients first, so that the next steps describe the
+        // client and not the proxy.
+        tables.follow_proxies(&mut batch.events, networks.networks());
+        self.cross_shard.mark_internal(batch, &networks);
+        tables.enrich(&mut batch.events);
+    }
+
+    /// Makes the next batches of `site` pass matches to a parent site, if it has `networks`.
+    pub fn set_division(&mut self, site: SiteId, networks: Option<DivisionNetworks>) {
+        if self.divisions.get(&site).unwrap_or(&None) != &networks {
+            self.divisions.insert(site, networks.clone());
+            self.send_in_order(DivisionMessage::Role(site, networks));
+        }
+    }
+
+    /// Counts copies of events that other parts of a divided site analyze, and correlates the
+    /// `matches` that were passed for some of the rows.
+    pub fn dispatch_copies(&mut self, mut batch: EventBatch, matches: Vec<(u32, PassedMatch)>) {
+        let rules = self.rules();
+        self.add_context(&mut batch, &rules);
+        self.cross_shard.observe_copies(&batch);
+        self.send_in_order(DivisionMessage::Copies(Arc::new(batch), matches));
+    }
+
+    fn send_in_order(&self, message: DivisionMessage) {
+        let message = FindingsMessage::Division { before: self.dispatched, message };
+        let _shutting_down = self.findings.send(message);
     }
 
     /// Takes the contexts of the pending events, and returns them followed by those of `batch`.

@@ -97,6 +97,7 @@ pub enum Feature {
     PretrainedModels,
     Collectors,
     Subscriptions,
+    LinkedDivisions,
     DefaultFilters,
 }
 
@@ -151,6 +152,7 @@ impl Feature {
             | Self::Activities
             | Self::PretrainedModels
             | Self::Collectors
+            | Self::LinkedDivisions
             | Self::DefaultFilters
             | Self::Subscriptions => 5,
         })
@@ -214,6 +216,7 @@ impl fmt::Display for Feature {
             Self::Activities => "process trees and logon sessions",
             Self::PretrainedModels => "the models of destinations and process trees",
             Self::Collectors => "collectors",
+            Self::LinkedDivisions => "correlation across divisions",
             Self::Subscriptions => "subscriptions",
             Self::DefaultFilters => "default filters",
             Self::ManyUsers => "more than 256 users",

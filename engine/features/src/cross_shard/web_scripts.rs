@@ -57,6 +57,29 @@ fn referring_path(referrer: &str) -> Option<&str> {
     Some(rest.find('/').map_or("/", |slash| &rest[slash..]))
 }
 
+/// Returns a hash that is equal for requests which say the same about a page, or `None` for one
+/// that says nothing.
+pub(super) fn page_fact(event: &Event, http: &Http) -> Option<u64> {
+    // A script keeps only its first few clients, so a few dozen groups of them are enough.
+    const CLIENT_GROUPS: u64 = 64;
+
+    let (Some(src), Some(uri), Some(200..=299 | 304)) = (&event.src, &http.uri, http.status) else {
+        return None;
+    };
+    let path = without_query(uri);
+    if has_extension(path, &ASSET_EXTENSIONS) {
+        return None;
+    }
+
+    let server = event.dst.as_ref().map_or(0, |dst| dst.host.hash64());
+    let page = mix64(server ^ hash_bytes(path.as_bytes()));
+    if !has_extension(path, &SCRIPT_EXTENSIONS) {
+        return Some(page);
+    }
+    let referrer = http.referrer.as_deref().and_then(referring_path).unwrap_or_default();
+    Some(mix64(page ^ (src.host.hash64() % CLIENT_GROUPS)) ^ hash_bytes(referrer.as_bytes()))
+}
+
 impl CrossShardState {
     /// Records a request in an access log, and sets the fields of a successful one to a script.
     pub(super) fn update_web_script(

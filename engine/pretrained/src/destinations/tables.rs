@@ -108,12 +108,17 @@ impl Tables {
         *self.objects.touch(id) |= own.into();
     }
 
-    /// Adds a connection to its contact, and returns whether that has become a candidate.
-    pub fn add_connection(&mut self, connection: &Connection, time: Timestamp) -> bool {
-        let address = self.edit_address(connection.server(), |address| {
+    /// Counts a connection's host among the users of its address, and returns that.
+    pub fn add_user(&mut self, connection: &Connection) -> Address {
+        self.edit_address(connection.server(), |address| {
             address.add_host(connection.client);
             address.is_named |= connection.is_named;
-        });
+        })
+    }
+
+    /// Adds a connection to its contact, and returns whether that has become a candidate.
+    pub fn add_connection(&mut self, connection: &Connection, time: Timestamp) -> bool {
+        let address = self.add_user(connection);
         let key = connection.contact();
         let known = self.contacts.get(key).copied();
         // Hosts that an attacker infects later do not clear those that were reported.

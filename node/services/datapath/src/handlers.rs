@@ -11,7 +11,9 @@
 use crate::analytics::triage_time;
 use crate::limits::{MAX_HIT_LISTS_PER_PAGE, MAX_HOUR_DIGESTS, MIN_EVENTS_FOR_COST};
 use crate::protocol::lane::respond;
-use crate::protocol::message::{self, DataRequest, DataResponse, SiteChoice, SiteTarget};
+use crate::protocol::message::{
+    self, CopiedLog, DataRequest, DataResponse, Share, SiteChoice, SiteTarget,
+};
 use crate::protocol::priority::Priority;
 use crate::receiver::ingest::{self, AppendRequest};
 use crate::recovery::checkpoints::{CheckpointStore, CheckpointVersion};
@@ -154,6 +156,7 @@ impl RunningState {
                 let target = SiteTarget { priority: Priority::High, ..target };
                 self.analyze_shares(Some(target), durability, sources, payload).await
             }
+            DataRequest::WithCopies(copies) => self.analyze_with_copies(copies, payload).await,
             DataRequest::SiteMark { target, durability, range } => {
                 local.mark(target, durability, range).await
             }
@@ -229,6 +232,7 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         | DataRequest::Parts { .. }
         | DataRequest::SiteParts { .. }
         | DataRequest::HighPriorityParts { .. }
+        | DataRequest::WithCopies(_)
         | DataRequest::SiteMark { .. }
         | DataRequest::LedgerEnds { .. }
         | DataRequest::LedgerEndsInLayout { .. }
@@ -265,6 +269,12 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
     }
 }
 
+/// Decodes forwarded events, or returns the reason to refuse them.
+fn decode_shares(sources: Vec<(Text, u32)>, events: &[u8]) -> Result<Vec<Share>, String> {
+    ingest::check_names(sources.iter().map(|(name, _)| name))?;
+    message::decode_shares(sources, events).map_err(|error| format!("malformed message: {error}"))
+}
+
 /// Returns the name under which a caller's records are counted. A node sends those of `[[logs]]`.
 fn source_name(caller: &Caller) -> String {
     match &caller.identity.principal {
@@ -294,12 +304,32 @@ impl RunningState {
         sources: Vec<(Text, u32)>,
         events: &[u8],
     ) -> DataResponse {
-        if let Err(reason) = ingest::check_names(sources.iter().map(|(name, _)| name)) {
-            return DataResponse::Refused(reason);
-        }
-        match message::decode_shares(sources, events) {
+        match decode_shares(sources, events) {
             Ok(shares) => self.ingest.local.analyze(target, durability, shares).await,
-            Err(error) => DataResponse::Refused(format!("malformed message: {error}")),
+            Err(reason) => DataResponse::Refused(reason),
+        }
+    }
+
+    /// Analyzes the events in the `inner` request, and counts the copies from the site's other
+    /// parts.
+    async fn analyze_with_copies(&self, copies: Vec<CopiedLog>, inner: &[u8]) -> DataResponse {
+        let (target, durability, sources, events) = match message::decode(inner) {
+            Ok((DataRequest::SiteParts { target, durability, sources }, events)) => {
+                (target, durability, sources, events)
+            }
+            Ok((DataRequest::HighPriorityParts { target, durability, sources }, events)) => {
+                (SiteTarget { priority: Priority::High, ..target }, durability, sources, events)
+            }
+            Ok(_) => return DataResponse::Refused("copies must accompany a site's events".into()),
+            Err(error) => return DataResponse::Refused(format!("malformed message: {error}")),
+        };
+
+        let checked = ingest::check_names(copies.iter().map(|log| &log.source));
+        match checked.and_then(|()| decode_shares(sources, events)) {
+            Ok(shares) => {
+                self.ingest.local.analyze_with_copies(target, durability, shares, copies).await
+            }
+            Err(reason) => DataResponse::Refused(reason),
         }
     }
 

@@ -174,6 +174,17 @@ pub const IDENTITY_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// The time after a timeout for which logons are analyzed without the identity site.
 pub const IDENTITY_BACKOFF: Duration = Duration::from_secs(5);
 
+/// The news that a receiving node remembers having shared, in 2 MB. The rest is shared again.
+pub const MAX_SHARED_NEWS: usize = 1 << 18;
+
+/// Bytes of matches in a division's response: 256 for each event of a full message.
+pub const MAX_PASSED_BYTES: usize = MAX_PART_EVENTS * 256;
+
+/// The jobs whose matches a node retains for retries, and their bytes: enough for the messages that
+/// one node can have in flight.
+pub const MAX_RETAINED_PASSED_JOBS: usize = MAX_PARTS_IN_FLIGHT * MAX_SOURCES_PER_REQUEST;
+pub const MAX_RETAINED_PASSED_BYTES: usize = MAX_PARTS_IN_FLIGHT * MAX_PASSED_BYTES;
+
 /// The interval at which a node reports its load.
 pub const LOAD_INTERVAL: Duration = Duration::from_secs(2);
 

@@ -12,6 +12,7 @@ pub(crate) mod finding_counts;
 pub(crate) mod job;
 pub(crate) mod layout;
 pub(crate) mod ledger;
+pub(crate) mod passed_matches;
 pub(crate) mod peer_ledgers;
 pub(crate) mod recount;
 pub mod registers;

@@ -130,6 +130,7 @@ fn open(deps: &mut DataPathDeps) -> Result<Opened, Error> {
         traces: Arc::clone(&deps.traces),
         threads,
         clock: Arc::clone(&clock),
+        losses: pipeline.losses.clone(),
     }));
     writer.resume(&pipeline.restored_findings);
     pipeline.recorder = Arc::new(WriterHandle(Arc::clone(&writer)));
@@ -207,6 +208,8 @@ fn ingest(
         quota: Mutex::default(),
         streams: Default::default(),
         previews: Previews::within(pipeline.memory),
+        delivered_news: Mutex::default(),
+        losses: pipeline.losses,
         archive: None,
     }
 }

@@ -14,6 +14,7 @@ mod dedup;
 mod entity_state;
 mod idle;
 mod load;
+mod queues;
 mod sources;
 
 pub use load::NodeCapacity;
@@ -25,12 +26,13 @@ use crate::limits::{
 use crate::owner::identity::IdentitySite;
 use crate::owner::merge::merge_by_time;
 use crate::owner::ordering;
-use crate::protocol::message::{Durability, OwnerBatch, Share, SiteTarget};
+use crate::protocol::message::{CopiedBatch, Durability, OwnerBatch, Share, SiteTarget};
 use crate::protocol::priority::{Priority, PriorityReceiver};
 use crate::protocol::sorted;
 use crate::recovery::checkpoint_replication::StateDelta;
 use crate::recovery::checkpoints::CheckpointStore;
 use crate::recovery::job::{Assignment, CountedEvent, Job, JobOrigin};
+use crate::recovery::layout::Layout;
 use crate::recovery::ledger::{Ledger, WHOLE_SOURCE, entity_slice};
 use crate::recovery::verdict_writer::{CompletedJob, JOB_KEY, VerdictWriter};
 use actors::mailbox::MailboxMetrics;
@@ -44,19 +46,20 @@ use cluster::topology::ClusterView;
 use cluster::trace::TraceContext;
 use cluster::transport::Transport;
 use coordination::features::Feature;
-use domain::{EventBatch, SiteId, SourceId, SourceNames, Text};
+use domain::batch::merge_time;
+use domain::{SiteId, SourceId, SourceNames, Text};
 use entity_state::LoadedState;
-use features::identity::GlobalWindows;
 use idle::BusySites;
 use load::LoadMeter;
 use parsers::RecentRecords;
 use pipeline::dispatcher::ShardDispatcher;
 use pipeline::supervision_tree::{ActorHandles, PipelineDeps};
+use queues::{QueuedBatch, SourceQueue, copies_queue, own_queue};
 use sources::{SourceState, SourceTable};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
@@ -156,6 +159,7 @@ impl Engine {
             deps,
             sources: SourceTable::new(MAX_TRACKED_SOURCES),
             recent: BTreeMap::new(),
+            recent_copies: BTreeMap::new(),
             repeats: Arc::clone(&repeats),
             jobs: 0,
             busy_sites: BusySites::default(),
@@ -223,19 +227,43 @@ struct AdmittedShare {
     slices: Slices,
 }
 
-/// The batches of one source, each with the identity site's values for its logons.
-type SourceQueue = VecDeque<(EventBatch, BTreeMap<u64, GlobalWindows>)>;
+/// The settings that the jobs of one request have in common.
+struct AdmittedRequest<'a> {
+    work: Option<&'a Assignment>,
+    durability: Durability,
+    origin: JobOrigin,
+    /// Whether the request has several sources.
+    is_merged: bool,
+}
 
-fn source_queue(site: SiteId, source: SourceId, batches: Vec<OwnerBatch>) -> SourceQueue {
-    let convert = |mut batch: OwnerBatch| {
-        let global = std::mem::take(&mut batch.global);
-        (EventBatch { site, source, ..batch.into_batch() }, global)
-    };
-    batches.into_iter().map(convert).collect()
+impl AdmittedRequest<'_> {
+    /// A site's ID is its workload. Events that were routed by entity have the site 0.
+    fn site(&self) -> SiteId {
+        SiteId(self.work.map_or(0, |work| work.target.workload as u16))
+    }
+
+    fn is_replay(&self) -> bool {
+        self.work.is_some_and(|work| work.target.is_replay)
+    }
+}
+
+/// Takes a request's copies, by source. A source with only copies gets an empty share, whose job
+/// completes once their findings are stored.
+fn take_copies(
+    work: Option<&mut Assignment>,
+    shares: &mut Vec<Share>,
+) -> BTreeMap<Text, Vec<CopiedBatch>> {
+    let logs = work.and_then(|work| work.copies.take()).unwrap_or_default();
+    for log in &logs {
+        if shares.iter().all(|(source, _)| *source != log.source) {
+            shares.push((log.source.clone(), Vec::new()));
+        }
+    }
+    logs.into_iter().map(|log| (log.source, log.batches)).collect()
 }
 
 /// Returns the offsets that consecutive batches span.
-fn source_range(batches: &[OwnerBatch]) -> Range<u64> {
+pub(crate) fn source_range(batches: &[OwnerBatch]) -> Range<u64> {
     match (batches.first(), batches.last()) {
         (Some(first), Some(last)) => first.start..last.end,
         _ => 0..0,
@@ -264,6 +292,8 @@ struct DispatchLoop {
     /// The records that each site has dispatched. Remembering them any earlier would make the retry
     /// of a refused request look like a repeat.
     recent: BTreeMap<SiteId, RecentRecords>,
+    /// The same for the copies of logons. They must not make the logon itself look like a repeat.
+    recent_copies: BTreeMap<SiteId, RecentRecords>,
     repeats: Arc<AtomicU64>,
     /// The number of the latest job.
     jobs: u64,
@@ -356,7 +386,10 @@ impl DispatchLoop {
 
     /// Turns each share of a request into a job, and dispatches the events that are new.
     async fn handle_request(&mut self, request: AnalyzeRequest) -> Result<(), Error> {
-        let AnalyzeRequest { work, durability, shares, origin, reply } = request;
+        let AnalyzeRequest { mut work, durability, mut shares, origin, reply } = request;
+        let division = work.as_ref().and_then(Assignment::passing_division);
+        let mut copies = take_copies(work.as_mut(), &mut shares);
+
         let target = work.as_ref().map(|work| work.target);
         // The work proceeds even if the caller has gone away.
         let Some(admitted) = self.admit(target, durability, &shares).await? else {
@@ -364,67 +397,87 @@ impl DispatchLoop {
             return Ok(());
         };
 
-        // A site's ID is its workload. Events that were routed by entity have the site 0.
-        let site = SiteId(target.map_or(0, |target| target.workload as u16));
         // No barrier may be sent from here until all events of these jobs are dispatched, because
         // it would complete the jobs without them.
+        let is_merged = shares.len() > 1;
+        let request = AdmittedRequest { work: work.as_ref(), durability, origin, is_merged };
         let mut pending = Vec::new();
         let mut queues = Vec::new();
-        let is_merged = shares.len() > 1;
-        let is_replay = target.is_some_and(|target| target.is_replay);
-        for ((source, mut batches), AdmittedShare { id, slices }) in
-            shares.into_iter().zip(admitted)
-        {
-            // `scope` tells findings how to count this range. `copies` holds the earlier results of
-            // retried events, which are replicated again because that may be what failed.
-            let range = source_range(&batches);
-            let scope = match &work {
-                Some(work) if !batches.is_empty() => self.count_scope(work, &source, &range)?,
-                _ => None,
-            };
-            let (copies, mut slices) =
-                self.remove_duplicates(site, &source, &range, durability, &mut batches, slices)?;
-
-            let (reply, done) = oneshot::channel();
-            pending.push(done);
-            if batches.is_empty() {
-                self.deps.writer.enqueue_empty(CompletedJob { copies, durability, reply }).await;
-                continue;
-            }
-
-            // The sender of a replay has sorted its files as `detect` does.
-            if !is_replay {
-                ordering::sort(&mut batches, &mut slices, is_merged);
-            }
-            let events = self.count_slices(&batches, slices);
-            // The events of a sorted stream are counted by their offsets in the stream, but are
-            // analyzed with those in the original log.
-            if sorted::is_sorted_stream(&source) {
-                for batch in &mut batches {
-                    sorted::restore_offsets(batch);
-                }
-            }
-
-            let part = work.as_ref().and_then(|work| work.part.as_ref());
-            self.register(Job {
-                source,
-                id,
-                range,
-                events,
-                slice: target.map(|target| target.slice),
-                scope,
-                _layout: part.map(|(layout, _)| Arc::clone(layout)),
-                durability,
-                copies,
-                origin,
-                reply,
-            });
-            queues.push(source_queue(site, id, batches));
+        for (share, admitted) in shares.into_iter().zip(admitted) {
+            let (source, _) = &share;
+            let copies = copies.remove(source).unwrap_or_default();
+            pending.push(self.start_job(&request, share, admitted, copies, &mut queues).await?);
         }
 
         let _gone = reply.send(Admission::Accepted(pending));
-        self.dispatch(site, is_replay, queues).await;
+        self.dispatcher.set_division(request.site(), division);
+        self.dispatch(request.site(), request.is_replay(), queues).await;
         Ok(())
+    }
+
+    /// Registers the job for one source, and adds its new events and `copies` to `queues`. Returns
+    /// the receiver of the job's result.
+    async fn start_job(
+        &mut self,
+        request: &AdmittedRequest<'_>,
+        (source, mut batches): Share,
+        AdmittedShare { id, slices }: AdmittedShare,
+        mut copies: Vec<CopiedBatch>,
+        queues: &mut Vec<SourceQueue>,
+    ) -> Result<oneshot::Receiver<Result<(), String>>, Error> {
+        let &AdmittedRequest { work, durability, origin, is_merged } = request;
+        let site = request.site();
+        let range = source_range(&batches);
+        if let Some(work) = work.filter(|work| work.layout().is_some_and(Layout::is_linked)) {
+            self.remove_duplicate_copies(work.target, &source, range.end, &mut copies)?;
+        }
+
+        // `scope` tells findings how to count this range. `earlier` holds the results of retried
+        // events, which are replicated again because that may be what failed.
+        let scope = match work {
+            Some(work) if !batches.is_empty() => self.count_scope(work, &source, &range)?,
+            _ => None,
+        };
+        let (earlier, mut slices) =
+            self.remove_duplicates(site, &source, &range, durability, &mut batches, slices)?;
+
+        let (reply, done) = oneshot::channel();
+        if batches.is_empty() && copies.is_empty() {
+            let completed = CompletedJob { copies: earlier, durability, reply };
+            self.deps.writer.enqueue_empty(completed).await;
+            return Ok(done);
+        }
+
+        // The sender of a replay has sorted its files as `detect` does.
+        if !request.is_replay() {
+            ordering::sort(&mut batches, &mut slices, is_merged || !copies.is_empty());
+            copies.sort_by_cached_key(|batch| merge_time(&batch.events));
+        }
+        let events = self.count_slices(&batches, slices);
+        // The events of a sorted stream are counted by their offsets in the stream, but are
+        // analyzed with those in the original log.
+        if sorted::is_sorted_stream(&source) {
+            batches.iter_mut().for_each(sorted::restore_offsets);
+        }
+        queues.push(own_queue(site, id, batches));
+        queues.push(copies_queue(site, id, &source, copies));
+
+        let part = work.and_then(|work| work.part.as_ref());
+        self.register(Job {
+            site,
+            source,
+            id,
+            range,
+            events,
+            slice: work.map(|work| work.target.slice),
+            scope,
+            _layout: part.map(|(layout, _)| Arc::clone(layout)),
+            durability,
+            copies: earlier,
+            origin,
+            reply,
+        });
+        Ok(done)
     }
 
     /// Gives a job the next number, and hands it to the writer.
@@ -449,10 +502,17 @@ impl DispatchLoop {
         self.dispatcher.cross_shard.tracks_known_values =
             !self.deps.view.lacks(Feature::KnownValues);
 
-        for (batch, global) in merge_by_time(queues, |(batch, _)| batch.merge_time()) {
-            self.load.record(site, batch.events.len());
-            let batch = self.without_unknown_classes(batch);
-            self.dispatcher.dispatch_with(batch, &global).await;
+        for queued in merge_by_time(queues, QueuedBatch::merge_time) {
+            match queued {
+                QueuedBatch::Own(batch, global) => {
+                    self.load.record(site, batch.events.len());
+                    let batch = self.without_unknown_classes(batch);
+                    self.dispatcher.dispatch_with(batch, &global).await;
+                }
+                QueuedBatch::Copies(batch, matches) => {
+                    self.dispatcher.dispatch_copies(batch, matches);
+                }
+            }
         }
         self.dispatcher.flush().await;
         self.busy_sites.record(site, self.jobs, is_replay, self.deps.pipeline.clock.now());

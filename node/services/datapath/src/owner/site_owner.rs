@@ -8,10 +8,11 @@
 //! records each range after its divisions, in the slice `WHOLE_SOURCE`. If none of the events were
 //! its own, it gets a *mark* instead: a range without events.
 
-use crate::owner::engine::{Admission, Engine};
+use crate::owner::engine::{Admission, Engine, source_range};
 use crate::owner::identity::IdentitySite;
 use crate::protocol::message::{
-    AnalyzedRange, DataResponse, Durability, OwnerBatch, Share, SiteTarget, VerdictCopies,
+    AnalyzedRange, CopiedLog, DataResponse, Durability, OwnerBatch, Share, SiteTarget,
+    VerdictCopies,
 };
 use crate::recovery::job::{Assignment, wait_for};
 use crate::recovery::layout::Layout;
@@ -45,7 +46,30 @@ impl SiteOwner {
         durability: Durability,
         shares: Vec<Share>,
     ) -> DataResponse {
-        self.submit_traced(target, durability, shares, None).await
+        self.submit_traced(target, durability, shares, None, None).await
+    }
+
+    /// Like [`Self::analyze`] for a part of a divided site, which also counts the `copies` of other
+    /// parts' events. A division responds with the matches for its parent.
+    pub async fn analyze_with_copies(
+        &self,
+        target: SiteTarget,
+        durability: Durability,
+        shares: Vec<Share>,
+        copies: Vec<CopiedLog>,
+    ) -> DataResponse {
+        let range_of = |(source, batches): &Share| (source.clone(), source_range(batches));
+        let ranges = shares.iter().map(range_of).collect();
+
+        let response =
+            self.submit_traced(Some(target), durability, shares, Some(copies), None).await;
+        match (response, Layout::parse_slice(target.slice)) {
+            (DataResponse::Analyzed, Some((_, 1..))) => {
+                let passed = &self.peer_ledgers.copies.writer.passed;
+                DataResponse::Passed(passed.read(SiteId(target.workload as u16), ranges))
+            }
+            (response, _) => response,
+        }
     }
 
     /// Like [`Self::analyze`] with `local` durability. It signals `next` as soon as the sources'
@@ -56,7 +80,7 @@ impl SiteOwner {
         shares: Vec<Share>,
         next: oneshot::Sender<()>,
     ) -> DataResponse {
-        self.submit_traced(Some(target), Durability::Local, shares, Some(next)).await
+        self.submit_traced(Some(target), Durability::Local, shares, None, Some(next)).await
     }
 
     async fn submit_traced(
@@ -64,6 +88,7 @@ impl SiteOwner {
         target: Option<SiteTarget>,
         durability: Durability,
         shares: Vec<Share>,
+        copies: Option<Vec<CopiedLog>>,
         next: Option<oneshot::Sender<()>>,
     ) -> DataResponse {
         let batches = shares.iter().flat_map(|(_, batches)| batches);
@@ -71,7 +96,8 @@ impl SiteOwner {
         let span =
             trace::child_span(|| info_span!(target: trace::TARGET, "analyze", events = events()));
 
-        let response = self.submit(target, durability, shares, next).instrument(span.clone()).await;
+        let submitted = self.submit(target, durability, shares, copies, next);
+        let response = submitted.instrument(span.clone()).await;
         if let DataResponse::Retry(reason) | DataResponse::Refused(reason) = &response {
             trace::record_error(&span, reason);
         }
@@ -83,6 +109,7 @@ impl SiteOwner {
         target: Option<SiteTarget>,
         durability: Durability,
         mut shares: Vec<Share>,
+        copies: Option<Vec<CopiedLog>>,
         next: Option<oneshot::Sender<()>>,
     ) -> DataResponse {
         let Some(target) = target else {
@@ -91,6 +118,7 @@ impl SiteOwner {
         let Some(mut work) = self.assignment(target, &shares) else {
             return DataResponse::NotOwner;
         };
+        work.copies = copies;
         if let Err(reason) = self.prepare(&mut work, durability, &mut shares).await {
             return DataResponse::Retry(reason);
         }
@@ -125,6 +153,7 @@ impl SiteOwner {
             part,
             starts: shares.iter().filter_map(start).collect(),
             begun_elsewhere: BTreeSet::new(),
+            copies: None,
         })
     }
 

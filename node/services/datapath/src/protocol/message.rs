@@ -3,12 +3,14 @@
 //! The data lane is the part of the transport that carries events. A *workload* is a unit of
 //! ownership, such as a site, and the *ledger* records which ranges of each source have verdicts.
 
+mod copies;
 pub(crate) mod events;
 mod previews;
 mod sorts;
 mod stream_options;
 
 pub use crate::protocol::split::OwnerBatch;
+pub use copies::{CopiedBatch, CopiedLog, PassedLog};
 pub use previews::{
     BatchOutline, MixedSection, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm,
 };
@@ -273,6 +275,10 @@ pub enum DataRequest {
     FullFilings {
         after: Option<FindingId>,
     },
+    /// Gives a part of a divided site the copies of other parts' events, together with its own in
+    /// the payload's request. A division responds with [`DataResponse::Passed`]. Nodes up to 0.3.0
+    /// reject it.
+    WithCopies(Vec<CopiedLog>),
 }
 
 impl DataRequest {
@@ -523,6 +529,8 @@ pub enum DataResponse {
     Sorted(Box<SortReport>),
     /// The IDs that the node still has.
     KeptAlive(BTreeSet<u64>),
+    /// Like [`Self::Analyzed`], with the matches for the parent site.
+    Passed(Vec<PassedLog>),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

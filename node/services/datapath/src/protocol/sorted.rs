@@ -11,7 +11,7 @@ use crate::limits::MAX_SOURCE_NAME_BYTES;
 use crate::protocol::message::{self, OwnerBatch};
 use crate::protocol::split::{Route, split};
 use archive::PositionedBatch;
-use domain::EventBatch;
+use domain::{Event, EventBatch};
 
 /// A control character, which separates the log's name from the stream's suffix.
 const SEPARATOR: &str = "\u{1f}sorted:";
@@ -68,11 +68,16 @@ pub(crate) fn encode(
     Ok(message::events::write(&portions, out)?)
 }
 
-/// Gives the events of a stream's batch their offsets in the log again.
-pub(crate) fn restore_offsets(batch: &mut OwnerBatch) {
-    for event in &mut batch.events {
+/// Gives events of a stream their offsets in the log again.
+pub(crate) fn restore_event_offsets(events: &mut [Event]) {
+    for event in events {
         event.position.offset &= OFFSET_MASK;
     }
+}
+
+/// Like [`restore_event_offsets`], also for the values that a batch has by offset.
+pub(crate) fn restore_offsets(batch: &mut OwnerBatch) {
+    restore_event_offsets(&mut batch.events);
     let global = std::mem::take(&mut batch.global).into_iter();
     batch.global = global.map(|(offset, values)| (offset & OFFSET_MASK, values)).collect();
 }

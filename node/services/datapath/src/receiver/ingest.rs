@@ -14,10 +14,12 @@
 
 mod by_entity;
 mod by_site;
+mod copies;
 mod multi_source;
 mod previews;
 mod streams;
 
+pub use copies::DeliveredNews;
 pub use previews::Previews;
 
 use crate::limits::{
@@ -27,8 +29,8 @@ use crate::limits::{
 use crate::owner::site_owner::SiteOwner;
 use crate::protocol::lane::call_encoded;
 use crate::protocol::message::{
-    self, AnalyzedRange, AppendOutcome, DataResponse, Durability, Share, SiteChoice, SiteTarget,
-    SourceSection,
+    self, AnalyzedRange, AppendOutcome, CopiedLog, DataResponse, Durability, PassedLog, Share,
+    SiteChoice, SiteTarget, SourceSection,
 };
 use crate::protocol::priority::{Permits, Priority};
 use crate::protocol::split::{Portion, parts};
@@ -36,6 +38,7 @@ use crate::receiver::accounting::{IngestStats, Tally};
 use crate::receiver::quota::IngestQuota;
 use crate::sender::decoder;
 use actors::detection::provider::ValueProvider;
+use actors::losses::Losses;
 use archive::{Archive, PositionedBatch, Received};
 use by_entity::Delivery;
 use cluster::topology::{ClusterView, Owner};
@@ -69,6 +72,8 @@ pub struct Ingest {
     pub quota: Mutex<IngestQuota>,
     pub streams: streams::Streams,
     pub previews: Previews,
+    pub delivered_news: Mutex<DeliveredNews>,
+    pub losses: Losses,
 }
 
 /// A source's event count, by the node that analyzed the events.
@@ -424,15 +429,19 @@ impl Ingest {
         Ok(OwnerMessage::Remote(priority, body.map_err(|error| error.to_string())?))
     }
 
+    /// Returns the matches that a division passes to its parent site.
     async fn send_to_owner(
         &self,
         owner: &Owner,
         durability: Durability,
         message: OwnerMessage,
-    ) -> Result<(), String> {
+    ) -> Result<Vec<PassedLog>, String> {
         let response = match message {
             OwnerMessage::Local(target, shares) => {
                 self.local.analyze(target, durability, shares).await
+            }
+            OwnerMessage::LocalWithCopies(target, shares, copies) => {
+                self.local.analyze_with_copies(target, durability, shares, copies).await
             }
             OwnerMessage::LocalMark(target, range) => {
                 self.local.mark(target, durability, range).await
@@ -447,7 +456,8 @@ impl Ingest {
         };
 
         match response {
-            DataResponse::Analyzed => Ok(()),
+            DataResponse::Analyzed => Ok(Vec::new()),
+            DataResponse::Passed(logs) => Ok(logs),
             DataResponse::Retry(reason) | DataResponse::Refused(reason) => Err(reason),
             DataResponse::NotOwner => Err("that node does not currently own these events".into()),
             other => Err(format!("unexpected response: {other:?}")),
@@ -489,6 +499,7 @@ fn acknowledged(decoder: &Decoder, analyzed_by: BTreeMap<u64, u64>) -> AppendOut
 
 enum OwnerMessage {
     Local(Option<SiteTarget>, Vec<Share>),
+    LocalWithCopies(SiteTarget, Vec<Share>, Vec<CopiedLog>),
     LocalMark(SiteTarget, AnalyzedRange),
     Remote(Priority, Vec<u8>),
 }

@@ -3,11 +3,12 @@
 //! A *slice* names the subset of a source's events that one owner gets. A *layout* is the way in
 //! which a site's events are spread over the site and its divisions.
 
-use crate::protocol::message::{DataResponse, Durability, SiteTarget, VerdictCopies};
+use crate::protocol::message::{CopiedLog, DataResponse, Durability, SiteTarget, VerdictCopies};
 use crate::recovery::finding_counts::CountScope;
 use crate::recovery::layout::Layout;
 use cluster::trace::TraceContext;
-use domain::{SourceId, Text};
+use detection::processor::DivisionNetworks;
+use domain::{SiteId, SourceId, Text};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
@@ -17,6 +18,7 @@ use tokio::sync::oneshot;
 /// A job that awaits its verdicts.
 #[derive(Debug)]
 pub struct Job {
+    pub site: SiteId,
     pub source: Text,
     pub id: SourceId,
     /// The source range. The job holds all events in it that this node owns.
@@ -65,11 +67,19 @@ pub struct Assignment {
     pub starts: BTreeMap<Text, u64>,
     /// The sources whose range was begun in another layout.
     pub begun_elsewhere: BTreeSet<Text>,
+    /// The copies from the other parts of a linked layout. Without any, there is an empty list.
+    pub copies: Option<Vec<CopiedLog>>,
 }
 
 impl Assignment {
     pub fn layout(&self) -> Option<&Layout> {
         self.part.as_ref().map(|(layout, _)| &**layout)
+    }
+
+    /// Returns the networks of the division, if the sender takes its matches to the parent site.
+    pub fn passing_division(&self) -> Option<DivisionNetworks> {
+        let (layout, index @ 1..) = self.part.as_ref()? else { return None };
+        self.copies.is_some().then(|| layout.networks(*index).into())
     }
 
     pub fn start_of(&self, source: &str) -> u64 {

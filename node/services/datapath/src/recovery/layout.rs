@@ -43,39 +43,60 @@ const RENEWAL_INTERVAL: Duration = Duration::from_secs(3_600);
 /// A site and its divisions, with the networks of each.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Layout {
-    /// A hash of the parts and of `follows_hosts`, or 0 for an undivided site.
+    /// A hash of the parts and of `is_linked`, or 0 for an undivided site.
     id: u32,
     /// The workload and the networks of the site, and then of each division.
     parts: Vec<(u32, Vec<IpNet>)>,
-    /// Whether one part takes all of a host's own logs, as its activities require. Older nodes read
-    /// layouts too, so only the ID records this.
+    /// Whether the parts exchange copies and matches, and each takes all events of its hosts. Older
+    /// nodes read layouts too, so only the ID records this.
     #[serde(skip)]
-    follows_hosts: bool,
+    is_linked: bool,
 }
 
-fn layout_id(parts: &[(u32, Vec<IpNet>)], follows_hosts: bool) -> u32 {
+fn layout_id(parts: &[(u32, Vec<IpNet>)], is_linked: bool) -> u32 {
     if parts.len() < 2 {
         return 0;
     }
     // Numbers and networks always serialize.
     let hash = hash_bytes(&serde_json::to_vec(parts).unwrap_or_default());
-    (hash.wrapping_add(follows_hosts.into()) % u64::from(MAX_ID)) as u32 + 1
+    (hash.wrapping_add(is_linked.into()) % u64::from(MAX_ID)) as u32 + 1
+}
+
+/// Returns the endpoints whose addresses select an event's division, in order of precedence.
+///
+/// Detection follows each host and account, so one part must get all of its events.
+pub(crate) fn deciding_endpoints(event: &Event) -> [Option<&Endpoint>; 2] {
+    let src = event.src.as_ref();
+    let dst = event.dst.as_ref();
+    if event.is_from_host_log() {
+        // The destination is the logging host, except in logs with the events of Windows. Those
+        // have only its name.
+        let is_named = event.origin.product == "windows" || event.extra("EventID").is_some();
+        [dst.filter(|_| !is_named), None]
+    } else if event.is_api_call() {
+        // A cloud account calls from any address.
+        [None, None]
+    } else if src.is_some_and(|src| matches!(src.host, Host::Ip(_)) && src.host.is_internal()) {
+        [src, None]
+    } else {
+        [src, dst]
+    }
 }
 
 impl Layout {
     pub(crate) fn new(view: &dyn ClusterView, routes: &[SiteRoute]) -> Self {
-        Self::of_routes(routes, !view.lacks(Feature::Activities))
+        Self::of_routes(routes, !view.lacks(Feature::LinkedDivisions))
     }
 
-    fn of_routes(routes: &[SiteRoute], follows_hosts: bool) -> Self {
+    fn of_routes(routes: &[SiteRoute], is_linked: bool) -> Self {
         let parts: Vec<_> =
             routes.iter().map(|route| (route.workload, route.networks.clone())).collect();
-        Self { id: layout_id(&parts, follows_hosts), parts, follows_hosts }
+        Self { id: layout_id(&parts, is_linked), parts, is_linked }
     }
 
     /// Completes a layout that was read from its register.
     fn restored(self) -> Self {
-        Self { follows_hosts: self.id == layout_id(&self.parts, true), ..self }
+        Self { is_linked: self.id == layout_id(&self.parts, true), ..self }
     }
 
     /// Returns whether all members tell layouts apart.
@@ -108,19 +129,31 @@ impl Layout {
         self.parts.iter().map(|(workload, _)| *workload)
     }
 
-    /// Returns the index of the division with the longest network that contains the event's source
-    /// or, failing that, its destination. A host's own log goes by that host's address instead. The
-    /// site itself takes all other events.
+    /// Returns whether the parts exchange copies and matches.
+    pub(crate) const fn is_linked(&self) -> bool {
+        self.is_linked && self.is_divided()
+    }
+
+    /// Returns the networks of the division at `index`.
+    pub(crate) fn networks(&self, index: usize) -> &[IpNet] {
+        self.parts.get(index).map_or(&[], |(_, networks)| networks)
+    }
+
+    /// Returns the index of the division with the longest network that contains the first of the
+    /// event's [`deciding_endpoints`] or, failing that, the second. The site takes all other
+    /// events.
     pub(crate) fn index_of(&self, event: &Event) -> usize {
-        if self.follows_hosts && event.is_from_host_log() {
-            // The destination is the logging host, except in logs with the events of Windows. Those
-            // have only its name.
-            let is_named = event.origin.product == "windows" || event.extra("EventID").is_some();
-            return self.division_of(event.dst.as_ref().filter(|_| !is_named)).unwrap_or(0);
-        }
-        self.division_of(event.src.as_ref())
-            .or_else(|| self.division_of(event.dst.as_ref()))
-            .unwrap_or(0)
+        let [first, second] = if self.is_linked {
+            deciding_endpoints(event)
+        } else {
+            [event.src.as_ref(), event.dst.as_ref()]
+        };
+        self.division_of(first).or_else(|| self.division_of(second)).unwrap_or(0)
+    }
+
+    /// Returns whether an event comes from a host of the site, as far as its record shows.
+    pub(crate) fn is_from_inside(&self, event: &Event) -> bool {
+        event.is_src_internal() || self.division_of(event.src.as_ref()).is_some()
     }
 
     fn division_of(&self, endpoint: Option<&Endpoint>) -> Option<usize> {
@@ -208,7 +241,7 @@ mod tests {
     use domain::event::Origin;
     use domain::{Body, Text, Timestamp};
 
-    fn layout(follows_hosts: bool) -> Layout {
+    fn layout(is_linked: bool) -> Layout {
         let routes = [&[][..], &["10.0.0.0/8"], &["10.2.0.0/16"]].map(|networks| SiteRoute {
             name: Text::default(),
             workload: 0,
@@ -216,7 +249,7 @@ mod tests {
             is_returning: false,
             networks: networks.iter().map(|network| network.parse().unwrap()).collect(),
         });
-        Layout::of_routes(&routes, follows_hosts)
+        Layout::of_routes(&routes, is_linked)
     }
 
     fn event(product: &'static str, src: &str, dst: &str) -> Event {
@@ -239,6 +272,13 @@ mod tests {
     }
 
     #[test]
+    fn private_source_outside_the_divisions_stays_with_the_site() {
+        let event = event("zeek", "192.168.0.1", "10.2.0.1");
+        assert_eq!(layout(true).index_of(&event), 0);
+        assert_eq!(layout(false).index_of(&event), 2);
+    }
+
+    #[test]
     fn one_part_takes_all_of_a_hosts_logs() {
         for (product, dst, route) in
             [("linux", "10.1.0.1", 1), ("linux", "db1", 0), ("windows", "10.1.0.1", 0)]
@@ -251,10 +291,10 @@ mod tests {
 
     #[test]
     fn stored_layout_keeps_its_treatment_of_host_logs() {
-        for follows_hosts in [false, true] {
-            let stored = serde_json::to_vec(&layout(follows_hosts)).unwrap();
+        for is_linked in [false, true] {
+            let stored = serde_json::to_vec(&layout(is_linked)).unwrap();
             let read: Layout = serde_json::from_slice(&stored).unwrap();
-            assert_eq!(read.restored().follows_hosts, follows_hosts);
+            assert_eq!(read.restored().is_linked(), is_linked);
         }
     }
 }

@@ -14,7 +14,9 @@ use crate::protocol::sorted::log_name;
 use crate::recovery::finding_counts::{self, FindingHit};
 use crate::recovery::job::{CountedEvent, Job};
 use crate::recovery::ledger::{Ledger, LedgerGuard};
+use crate::recovery::passed_matches::PassedMatches;
 use actors::detection::recorder::{BatchReceipt, DetectionRecord, Recorder};
+use actors::losses::Losses;
 use actors::ports::{BoxFuture, Clock, Error, ThreadMode};
 use actors::timings::Latencies;
 use cluster::replication::{self, Replication};
@@ -56,6 +58,7 @@ pub struct WriterDeps {
     pub traces: Arc<FindingTraces>,
     pub threads: ThreadMode,
     pub clock: Arc<dyn Clock>,
+    pub losses: Losses,
 }
 
 /// Commits the output of the findings actor on a cluster node and completes the jobs.
@@ -74,6 +77,7 @@ pub struct VerdictWriter {
     clock: Arc<dyn Clock>,
     /// The time from the arrival of a job until the findings that it changed are durable.
     pub finding_latency: Latencies,
+    pub passed: PassedMatches,
 }
 
 /// The work that has become durable since the node started.
@@ -104,7 +108,17 @@ struct ChangedFindings {
 
 impl VerdictWriter {
     pub fn new(deps: WriterDeps) -> Self {
-        let WriterDeps { ledger, findings, view, output, completed, traces, threads, clock } = deps;
+        let WriterDeps {
+            ledger,
+            findings,
+            view,
+            output,
+            completed,
+            traces,
+            threads,
+            clock,
+            losses,
+        } = deps;
         let hours = HourlyCounter {
             node: view.node_id(),
             region: view.region(),
@@ -130,6 +144,7 @@ impl VerdictWriter {
             traces,
             clock,
             finding_latency,
+            passed: PassedMatches::new(losses),
         }
     }
 
@@ -215,6 +230,23 @@ impl VerdictWriter {
             by_job.push(changed);
         }
         ChangedFindings { by_job, arrivals }
+    }
+
+    /// Moves the matches that divisions pass on out of a record, and gives them their offsets.
+    fn retain_passed(&self, record: &mut DetectionRecord) {
+        let state = lock(&self.state);
+        let jobs: Vec<&Job> = state.jobs_of(record).collect();
+        let mut receipts = record.receipts.iter_mut();
+
+        for job in jobs {
+            let mut matches = Vec::new();
+            for (events, receipt) in job.events.iter().zip(&mut receipts) {
+                let with_offset =
+                    |(row, passed): (u32, _)| Some((events.get(row as usize)?.offset, passed));
+                matches.extend(receipt.passed.drain(..).filter_map(with_offset));
+            }
+            self.passed.insert(job.site, &job.source, matches);
+        }
     }
 
     /// Durably stores the offsets that a record's findings are about to count.
@@ -384,7 +416,7 @@ impl WriterState {
         record.receipts.sort_by_key(|batch| positions.get(&batch.source).copied());
     }
 
-    fn jobs_of(&self, record: &DetectionRecord) -> impl Iterator<Item = &Job> {
+    fn jobs_of<'a>(&'a self, record: &DetectionRecord) -> impl Iterator<Item = &'a Job> + use<'a> {
         // A record without a job number matches no jobs.
         let last = last_job(record).unwrap_or_default();
         self.jobs.range(..=last).map(|(_, dispatched)| &dispatched.job)
@@ -436,6 +468,7 @@ impl Recorder for WriterHandle {
         let this = Arc::clone(&self.0);
         Box::pin(async move {
             lock(&this.state).sort_by_job(&mut record);
+            this.retain_passed(&mut record);
 
             // The order matters after a crash: a counter implies that its offsets are stored, and a
             // ledger entry that its findings are.

@@ -60,10 +60,12 @@ fn job((start, end): (u64, u64), events: Vec<(u32, u64)>) -> (Job, DetectionReco
         events: events.len() as u64,
         flagged: vec![0],
         folded: Vec::new(),
+        passed: Vec::new(),
         verdicts: 1,
     };
     let events = events.into_iter().map(|(slice, offset)| CountedEvent { slice, offset }).collect();
     let job = Job {
+        site: domain::SiteId::default(),
         scope: None,
         _layout: None,
         source: "log".into(),

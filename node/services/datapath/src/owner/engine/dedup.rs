@@ -12,12 +12,12 @@
 use super::sources::Tenure;
 use super::{DispatchLoop, Error};
 use crate::analytics::inspection::SCORED_SUFFIX;
-use crate::protocol::message::{Durability, OwnerBatch, VerdictCopies};
+use crate::protocol::message::{CopiedBatch, Durability, OwnerBatch, SiteTarget, VerdictCopies};
 use crate::recovery::finding_counts::CountScope;
 use crate::recovery::job::Assignment;
 use domain::entity::Entity;
 use domain::mutants::{Mutant, is_live};
-use domain::{Event, FindingClass, FindingId, SiteId, Text};
+use domain::{Body, Event, FindingClass, FindingId, SiteId, Text};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::atomic::Ordering;
@@ -184,6 +184,35 @@ impl DispatchLoop {
 
         *batches = remaining;
         Ok((self.earlier_verdicts(source, range.start, retried)?, remaining_slices))
+    }
+
+    /// Removes the copies of events that a part has already counted, as copies or as its own. Call
+    /// it before the part's own events are dispatched, whose range ends at `own_end`.
+    pub(super) fn remove_duplicate_copies(
+        &mut self,
+        target: SiteTarget,
+        source: &Text,
+        own_end: u64,
+        batches: &mut Vec<CopiedBatch>,
+    ) -> Result<(), Error> {
+        let analyzed_end = self.first_new_offset(source, target.slice)?;
+        let Some(state) = self.sources.get_mut(source) else { return Ok(()) };
+        let counted_end = state.counted_ends.entry(target.workload).or_default();
+        let first_new = analyzed_end.max(*counted_end);
+        *counted_end = own_end.max(*counted_end);
+
+        let recent = self.recent_copies.entry(SiteId(target.workload as u16)).or_default();
+        for batch in batches.iter_mut() {
+            batch.retain(|event, has_match| {
+                *counted_end = event.position.offset.saturating_add(1).max(*counted_end);
+                // Only logons are counted one by one. A division passes no match for a repeat.
+                let is_logon = matches!(event.body, Body::Authentication(_));
+                event.position.offset >= first_new
+                    && (!is_logon || recent.insert(event) || has_match)
+            });
+        }
+        batches.retain(|batch| !batch.events.is_empty());
+        Ok(())
     }
 
     /// Returns the ledger entries after the offset `from`, and the findings, of retried events.

@@ -17,6 +17,9 @@ pub struct SourceState {
     pub job: u64,
     /// The dispatched offset, by slice. The stored ledger may be ahead.
     pub ends: BTreeMap<u32, u64>,
+    /// The offset up to which a part of a divided site has counted its own events and the copies of
+    /// others, by its workload. Unlike a slice, that stays the same when the divisions change.
+    pub counted_ends: BTreeMap<u32, u64>,
     /// By the workload of a site.
     pub tenures: BTreeMap<u32, Tenure>,
 }

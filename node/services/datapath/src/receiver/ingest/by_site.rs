@@ -8,18 +8,21 @@
 //! batch that take the same route. The *identity site* counts logons across all sites. A `Mutant`
 //! is a deliberate bug that only tests switch on.
 
+use super::copies::{Matches, Sharing};
 use super::{AnalyzedBy, Ingest, OwnerMessage, PortionsBySource};
 use crate::limits::{APPEND_TIMEOUT, FAILBACK_WAIT, RETRY_DELAY};
 use crate::protocol::message::{
-    AnalyzedRange, DataRequest, DataResponse, Durability, OVER_QUOTA, SiteChoice, SiteTarget,
-    encode,
+    AnalyzedRange, CopiedLog, DataRequest, DataResponse, Durability, OVER_QUOTA, PassedLog,
+    SiteChoice, SiteTarget, encode,
 };
 use crate::protocol::priority::Priority;
 use crate::protocol::split::{Portion, group_by_part, split_by};
 use crate::recovery::layout::Layout;
 use crate::recovery::ledger::WHOLE_SOURCE;
+use actors::losses::Loss;
 use archive::PositionedBatch;
 use cluster::topology::{Owner, SiteRoute};
+use cluster::transport::limits::MAX_FRAME_BYTES;
 use coordination::control_log::sites::IDENTITY_SITE;
 use domain::mutants::{Mutant, is_live};
 use domain::{Event, Text, lock};
@@ -215,16 +218,32 @@ impl Ingest {
         let Routing { mut portions, analyzed, bypassed } =
             self.route(choice, &routes, &layout, sources)?;
 
-        // The site's ledger covers the whole source, so its divisions must have finished first.
-        let for_divisions = portions.split_off(&(SITE_INDEX + 1));
-        for stage in [for_divisions, portions] {
+        let sharing = (layout.is_linked() && Layout::is_supported(&*self.view))
+            .then(|| Sharing::new(choice, &layout, sources, &lock(&self.delivered_news)));
+
+        // The site correlates its divisions' matches, and its ledger covers the whole source, so
+        // they must have finished first.
+        let mut matches = Matches::default();
+        for stage in [SITE_INDEX + 1..routes.len(), SITE_INDEX..SITE_INDEX + 1] {
             let mut calls = Vec::new();
-            for (index, own) in stage {
+            for index in stage {
+                let own = portions.remove(&index).unwrap_or_default();
+                let copies = sharing.as_ref().map(|all| all.copies_for(index, &mut matches));
+                if own.is_empty() && copies.as_ref().is_none_or(Vec::is_empty) {
+                    continue;
+                }
+
                 let owner = self.current_owner(&routes[index])?;
-                let message = self.message_for(owner, Some(target(index)), durability, &own)?;
+                let mut message = self.message_for(owner, Some(target(index)), durability, &own)?;
+                if let Some(copies) = copies {
+                    message = self.with_copies(message, target(index), copies)?;
+                }
                 calls.push(self.send_to_site(&routes[index], owner, durability, message));
             }
-            try_join_all(calls).await?;
+            matches.extend(try_join_all(calls).await?.into_iter().flatten());
+        }
+        if let Some(sharing) = sharing {
+            lock(&self.delivered_news).extend(sharing.news);
         }
 
         let marks = bypassed.into_iter().map(|range| {
@@ -232,6 +251,35 @@ impl Ingest {
         });
         try_join_all(marks).await?;
         Ok(analyzed)
+    }
+
+    /// Adds the copies of other parts' events to the message with a part's own.
+    fn with_copies(
+        &self,
+        message: OwnerMessage,
+        target: SiteTarget,
+        copies: Vec<CopiedLog>,
+    ) -> Result<OwnerMessage, String> {
+        let (priority, own) = match message {
+            OwnerMessage::Local(_, shares) => {
+                return Ok(OwnerMessage::LocalWithCopies(target, shares, copies));
+            }
+            OwnerMessage::Remote(priority, own) => (priority, own),
+            other => return Ok(other),
+        };
+
+        let batches = copies.iter().flat_map(|log| &log.batches);
+        let count: usize = batches.map(|batch| batch.events.len()).sum();
+        let wrap = |copies| encode(&DataRequest::WithCopies(copies), &own);
+        let body = match wrap(copies) {
+            Ok(body) if body.len() <= MAX_FRAME_BYTES => body,
+            // Every retry would be too large as well, and block the source.
+            _ => {
+                self.losses.record(Loss::EventNotShared, count as u64);
+                wrap(Vec::new()).map_err(|error| error.to_string())?
+            }
+        };
+        Ok(OwnerMessage::Remote(priority, body))
     }
 
     /// Assigns the events to the site and its divisions. Fails if one that gets any has no owner.
@@ -320,7 +368,7 @@ impl Ingest {
             let body = encode(&request, &[]).map_err(|error| error.to_string())?;
             OwnerMessage::Remote(target.priority, body)
         };
-        self.send_to_site(route, owner, durability, message).await
+        self.send_to_site(route, owner, durability, message).await.map(drop)
     }
 
     async fn send_to_site(
@@ -329,7 +377,7 @@ impl Ingest {
         owner: &Owner,
         durability: Durability,
         message: OwnerMessage,
-    ) -> Result<(), String> {
+    ) -> Result<Vec<PassedLog>, String> {
         let sent = self.send_to_owner(owner, durability, message).await;
         sent.map_err(|reason| format!("site {} on node {}: {reason}", route.name, owner.node))
     }
