@@ -1,13 +1,16 @@
 //! Tests that a divided site finds what a whole one finds, and that a busy site proposes a
 //! division.
 
+use crate::os::thread;
 use crate::support::cluster::Cluster;
-use crate::support::conn::HEADER;
+use crate::support::conn::{Conn, HEADER};
 use crate::support::logs::{START, sshd};
-use crate::support::queries::{findings, items};
-use serde_json::Value;
+use crate::support::queries::{findings, items, warnings};
+use crate::support::wait::until;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs;
+use std::time::Duration;
 
 /// Fires when eight hosts reach one server on port 9999 within ten minutes.
 const EIGHT_HOSTS: &str = "\
@@ -172,4 +175,36 @@ fn notable(incidents: &Value) -> BTreeSet<String> {
         |incident: &Value| ["class", "entity", "severity"].map(|key| incident[key].to_string());
     let notable = items(incidents).filter(|incident| incident["severity_id"].as_u64() >= Some(3));
     notable.map(|incident| describe(incident).join(" ")).collect()
+}
+
+#[test]
+fn busy_site_proposes_a_division_that_takes_about_half_of_its_events() {
+    let cluster = Cluster::start_with(|nodes| {
+        nodes.edit_all_configs(|config| {
+            config.replace("[detection]\n", "[detection]\ncapacity = 20\n")
+        });
+    });
+    let dir = cluster.dir();
+    let send = |seed: u64, flows: u64| {
+        let name = format!("{seed}.log");
+        fs::write(dir.join(&name), Conn::log(seed, 0.2, false, flows)).unwrap();
+        cluster.json(&format!("send {name} --to eu-1 --output json"))[&name]["judged_by"].clone()
+    };
+
+    assert_eq!(send(2, 600), json!({ "eu-1": 600 }));
+    thread::sleep(Duration::from_secs(5));
+    assert!(!warnings(dir).contains("capacity"), "{}", warnings(dir));
+
+    send(4, 500);
+    let command = until("a division is proposed", || {
+        let warnings = warnings(dir);
+        let (_, advice) = warnings.split_once("site eu uses 95% of its node's capacity")?;
+        Some(advice.split('`').nth(1)?.strip_prefix("watchfire ")?.to_owned())
+    });
+    cluster.run(&format!("{command} --home us"));
+    cluster.settle();
+
+    let moved = send(6, 500)["us-1"].as_u64().unwrap();
+    assert!((150..=350).contains(&moved), "{command} moved {moved} of 500 events");
+    until("the warning ends", || (!warnings(dir).contains("capacity")).then_some(()));
 }

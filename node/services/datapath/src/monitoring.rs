@@ -5,7 +5,7 @@ use actors::detection::ensemble::EnsembleStatus;
 use actors::detection::findings::FindingsStatus;
 use actors::observe::Directory;
 use coordination::features::Feature;
-use domain::DetectorKind;
+use domain::{DetectorKind, lock};
 use flow_control::breaker::{BreakerMetrics, BreakerState};
 use flow_control::tree::LifecycleStatus;
 use observability::health::{
@@ -114,6 +114,8 @@ impl Reporter for DataPath {
             let names = names.join(", ");
             warnings.push(format!("models are turned off: {names}; see `watchfire cluster ml`"));
         }
+
+        warnings.extend(lock(&running.ingest.local.engine.proposals).iter().cloned());
 
         let tables = running.pipeline.rules.current().context.current();
         let networks = running.pipeline.internal_networks.current();

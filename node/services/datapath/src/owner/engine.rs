@@ -14,6 +14,7 @@ mod dedup;
 mod entity_state;
 mod idle;
 mod load;
+mod proposals;
 mod queues;
 mod sources;
 
@@ -47,19 +48,20 @@ use cluster::trace::TraceContext;
 use cluster::transport::Transport;
 use coordination::features::Feature;
 use domain::batch::merge_time;
-use domain::{SiteId, SourceId, SourceNames, Text};
+use domain::{SiteId, SourceId, SourceNames, Text, lock};
 use entity_state::LoadedState;
 use idle::BusySites;
 use load::LoadMeter;
 use parsers::RecentRecords;
 use pipeline::dispatcher::ShardDispatcher;
 use pipeline::supervision_tree::{ActorHandles, PipelineDeps};
+use proposals::AddressSamples;
 use queues::{QueuedBatch, SourceQueue, copies_queue, own_queue};
 use sources::{SourceState, SourceTable};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
@@ -97,6 +99,8 @@ pub struct Engine {
     pub clock: Arc<dyn Clock>,
     /// The number of events that were skipped because they repeat a record of another request.
     pub repeats: Arc<AtomicU64>,
+    /// The advice to divide those of this node's sites that near its capacity.
+    pub proposals: Arc<Mutex<Vec<String>>>,
 }
 
 #[derive(Clone)]
@@ -152,6 +156,7 @@ impl Engine {
         dispatcher.cross_shard = features::CrossShardState::within(deps.pipeline.memory);
 
         let repeats = Arc::default();
+        let proposals = Arc::default();
         let dispatch_loop = DispatchLoop {
             dispatcher,
             names: deps.pipeline.sources.clone(),
@@ -163,6 +168,8 @@ impl Engine {
             repeats: Arc::clone(&repeats),
             jobs: 0,
             busy_sites: BusySites::default(),
+            samples: AddressSamples::default(),
+            proposals: Arc::clone(&proposals),
             live_until: Duration::ZERO,
             erased: 0,
             open: BTreeSet::new(),
@@ -179,6 +186,7 @@ impl Engine {
             directory: actors.directory.clone(),
             clock,
             repeats,
+            proposals,
         };
         (engine, dispatch_loop.run(PriorityReceiver::new(high, normal)))
     }
@@ -311,6 +319,8 @@ struct DispatchLoop {
     /// The epoch of each workload for which this process has last loaded its state.
     owned: BTreeMap<u32, u64>,
     load: LoadMeter,
+    samples: AddressSamples,
+    proposals: Arc<Mutex<Vec<String>>>,
     /// The time until which live events take priority over waiting for models.
     live_until: Duration,
     /// The digest of the erasures that were last applied to the state in memory.
@@ -357,6 +367,7 @@ impl DispatchLoop {
                     }
                     Timer::Load => {
                         let load = self.load.measure(self.deps.pipeline.clock.now());
+                        *lock(&self.proposals) = self.samples.propose(&load, &*self.deps.view);
                         self.deps.view.report_load(load);
                     }
                 },
@@ -506,6 +517,7 @@ impl DispatchLoop {
             match queued {
                 QueuedBatch::Own(batch, global) => {
                     self.load.record(site, batch.events.len());
+                    self.samples.record(site, &batch.events);
                     let batch = self.without_unknown_classes(batch);
                     self.dispatcher.dispatch_with(batch, &global).await;
                 }
