@@ -161,7 +161,9 @@ fn write_records(
             group.sort_by_cached_key(|member| {
                 // The dictionary's copy of a text is more likely to be in the CPU cache.
                 let text = |key: usize| common.keys[key].get(member.index);
-                (member.shape, text(USER_KEY), text(DESTINATION_KEY))
+                // `memcmp` is slow for an empty slice, whose address is not mapped.
+                let key = |key: usize| Some(text(key)).filter(|text| !text.is_empty());
+                (member.shape, key(USER_KEY), key(DESTINATION_KEY))
             });
         }
 
