@@ -1,5 +1,6 @@
 //! Tests what the archive stores and deletes, and that its failure does not stop detection.
 
+use crate::os::thread;
 use crate::support::cluster::Cluster;
 use crate::support::command::run;
 use crate::support::http::{loss_count, metrics};
@@ -11,6 +12,7 @@ use crate::support::scenarios::archive::{assert_records, files, search, start_re
 use crate::support::scenarios::archive_storage::guesses;
 use crate::support::wait::{settle, until};
 use std::fs;
+use std::time::Duration;
 
 const PARSER: &str = "name: vault\nlogsource: {product: vault, service: audit}\nreader: json
 match: {app: vault}\nmap: {time: at, user: who}\ndrop: [pin]\nmask: [request.token]\n";
@@ -162,6 +164,22 @@ fn stalled_writer_is_reported_and_catches_up_or_leaves_a_gap() {
     region.nodes.restart("eu-1");
     assert_records(dir, 200);
     assert_eq!(search(dir, "*", &[])["missing"][0]["from"], "2026-01-05T09:00:00Z");
+}
+
+#[test]
+fn killed_writer_loses_no_record_of_a_waiting_request() {
+    let region = start_region(1, "");
+    let dir = &region.dir().to_owned();
+    region.run("actors suspend eu-1 node/edge/archive/writer");
+    fs::write(dir.join("auth.log"), guesses(0, 200)).unwrap();
+
+    thread::scope(|scope| {
+        scope.spawn(|| assert!(run(dir, &["send", "auth.log"]).status.success()));
+        thread::sleep(Duration::from_millis(500));
+        region.run("actors kill eu-1 node/edge/archive/writer");
+    });
+    assert_records(dir, 200);
+    complete_search(dir, "*", &[]);
 }
 
 #[test]

@@ -6,7 +6,6 @@
 //! incomplete.
 
 use crate::Archive;
-use crate::catalog::NOT_ARCHIVED;
 use crate::frame::{self, Frame, JournalKind, Received, Version};
 use crate::message::{ArchiveRequest, ArchiveResponse};
 use crate::writer::{Append, Message};
@@ -16,10 +15,12 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::sync::oneshot;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 /// The longest that the archive delays an acknowledgement.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
+/// The pause before frames are offered again to a writer that is restarting.
+const RESTART_DELAY: Duration = Duration::from_millis(20);
 const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The node that stores the records of a site.
@@ -28,17 +29,6 @@ enum Destination {
     /// The address of the site's owner.
     Owner(String),
     Unknown,
-}
-
-/// The outcome of an [`Append`] that was offered to the writer.
-enum WriteOutcome {
-    Replied {
-        is_durable: bool,
-    },
-    /// The writer's mailbox did not take it.
-    Refused(Append),
-    /// The writer restarted without a reply.
-    Dropped,
 }
 
 impl Archive {
@@ -152,51 +142,44 @@ impl Archive {
 
     /// Returns whether the frames are durable. Their loss is counted, unless they were deferred.
     pub(crate) async fn append(&self, frames: Vec<Frame>, kind: JournalKind) -> bool {
-        let (reply, is_durable) = oneshot::channel();
-        let times = frames.iter().map(|frame| frame.header.times).reduce(TimeRange::hull);
-        // `append` stays `Some` if the time runs out before the writer has room for it.
-        let mut append = Some(Append { frames, kind, reply, _token: Arc::clone(&self.queued) });
+        let frames: Arc<[Frame]> = frames.into();
         let is_stalled = self.is_stalled.load(Ordering::Relaxed);
         let time_limit = if is_stalled { Duration::ZERO } else { WRITE_TIMEOUT };
 
+        let mut is_queued = false;
         let written = async {
-            let credit = self.appends.acquire().await;
-            if let Some(append) = append.take()
-                && let Err(error) = credit.send(Message::Append(append))
-                && let Message::Append(refused) = error.into_message()
-            {
-                return WriteOutcome::Refused(refused);
-            }
-            match is_durable.await {
-                Ok(is_durable) => WriteOutcome::Replied { is_durable },
-                Err(_) => WriteOutcome::Dropped,
-            }
-        };
-        let unsent = match timeout(time_limit, written).await {
-            Ok(WriteOutcome::Replied { is_durable }) => return is_durable,
-            Ok(WriteOutcome::Refused(append)) => Some(append),
-            Ok(WriteOutcome::Dropped) => {
-                if kind == JournalKind::Analyzed
-                    && let Some(times) = times
-                {
-                    self.catalog.add_gap(NOT_ARCHIVED, times);
+            loop {
+                let (reply, is_durable) = oneshot::channel();
+                let _token = Arc::clone(&self.queued);
+                let append = Append { frames: Arc::clone(&frames), kind, reply, _token };
+                is_queued = self.appends.acquire().await.send(Message::Append(append)).is_ok();
+                if is_queued && let Ok(is_durable) = is_durable.await {
+                    return is_durable;
                 }
-                return false;
+
+                // The writer is restarting. If it has written the frames after all, searches
+                // ignore the second copy of their range.
+                is_queued = false;
+                if kind == JournalKind::Deferred {
+                    return false;
+                }
+                sleep(RESTART_DELAY).await;
             }
-            Err(_elapsed) => append,
         };
+        if let Ok(is_durable) = timeout(time_limit, written).await {
+            return is_durable;
+        }
 
         self.is_stalled.store(true, Ordering::Relaxed);
         let reason =
             "its writer is stopped or its disk is too slow, so requests do not wait for it";
         self.catalog.report::<()>("store records", &Err(reason.into()));
-        match (unsent, times) {
+        match frames.iter().map(|frame| frame.header.times).reduce(TimeRange::hull) {
             // The caller analyzes and stores the records that it could not defer.
             _ if kind == JournalKind::Deferred => {}
-            (Some(append), _) => self.catalog.record_loss(&append.frames),
             // The writer has the frames, and may still write them.
-            (None, Some(times)) => self.catalog.add_unwritten(times),
-            (None, None) => {}
+            Some(times) if is_queued => self.catalog.add_unwritten(times),
+            _ => self.catalog.record_loss(&frames),
         }
         false
     }

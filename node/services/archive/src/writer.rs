@@ -13,7 +13,8 @@ use std::sync::atomic::Ordering;
 use tokio::sync::oneshot;
 
 pub(crate) struct Append {
-    pub frames: Vec<Frame>,
+    /// The request keeps them too, in case the writer restarts.
+    pub frames: Arc<[Frame]>,
     pub kind: JournalKind,
     /// Receives whether the frames are durable.
     pub reply: oneshot::Sender<bool>,
@@ -53,7 +54,7 @@ impl Writer {
             if kind == JournalKind::Deferred && append.reply.is_closed() {
                 continue;
             }
-            frames.extend(append.frames);
+            frames.extend_from_slice(&append.frames);
             replies.push(append.reply);
         }
         if frames.is_empty() {
@@ -86,7 +87,7 @@ impl Behavior for Writer {
     type Status = WriterStatus;
 
     fn start(&mut self, _: &mut Context<Message>) {
-        // A restart loses the mailbox, so record any appends that waited there as not archived.
+        // A restart loses the mailbox, and with it the appends whose requests have stopped waiting.
         self.archive.catalog.record_unwritten_as_gap();
     }
 
