@@ -48,7 +48,7 @@ pub struct RunReport {
     pub sometimes: Vec<String>,
     /// Metrics, in microseconds or percent.
     pub measures: BTreeMap<String, f64>,
-    /// What each node has sent to the others, by its name. Only the in-process world measures it.
+    /// Each node's traffic to the others, by its name. Only the in-process world measures it.
     #[serde(default)]
     pub traffic: BTreeMap<String, Traffic>,
     /// The results of the same seed without faults, if it was run.

@@ -51,7 +51,7 @@ pub struct Run {
     pub trace: u64,
     /// Number of delivered events.
     pub steps: u64,
-    /// What each node has sent to the others, if the world measures it.
+    /// Each node's traffic to the others, if the world measures it.
     pub traffic: Vec<Traffic>,
     pub results: Vec<(&'static str, CheckResult)>,
     /// The coverage goals reached.

@@ -108,7 +108,7 @@ pub struct RunOutcome {
     pub trace: u64,
     /// Number of delivered events.
     pub steps: u64,
-    /// What each node has sent to the others. Only the in-process world measures it.
+    /// Each node's traffic to the others. Only the in-process world measures it.
     pub traffic: Vec<crate::simulator::Traffic>,
     /// Parts of the plan that this world could not carry out.
     pub skipped: Vec<String>,

@@ -231,7 +231,7 @@ pub fn simulated_experiments() -> Vec<ExperimentInfo> {
     all.filter(|known| !known.worlds.is_empty()).collect()
 }
 
-/// Prints what a run in `world` says nothing about.
+/// Prints the parts of a node that `world` does not model.
 fn print_not_modelled(world: WorldKind) {
     if !world.not_modelled().is_empty() {
         println!("  use `--world in-process` for real nodes; the virtual world does not model:");

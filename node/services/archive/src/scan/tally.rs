@@ -12,7 +12,7 @@ use search::{Filter, Match, Operand, StoredRow, TimeRange, ValueKind, cell_value
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
-/// The fields that say what kind of record a row is. They have few values, and name no person.
+/// The fields that identify a row's kind of record. They have few values, and name no person.
 const FIELDS: [&str; 4] = ["product", "log", "class", "EventID"];
 
 /// The most combinations in a tally. The logs of a Windows network have a few hundred, but a sender

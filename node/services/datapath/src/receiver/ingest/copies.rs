@@ -144,8 +144,8 @@ impl RoutedBatch<'_> {
     }
 }
 
-/// Returns the keys of what an event says about the site's hosts and about its destination. All is
-/// news again in another layout, whose parts may be new.
+/// Returns the keys of an event's facts about the site's hosts and about its destination. Another
+/// layout has other keys, because its parts may be new.
 fn news_keys(event: &Event, layout: &Layout) -> impl Iterator<Item = u64> {
     let salt = mix64(layout.id().into());
     let about_hosts = features::cross_shard::news_keys(event, layout.is_from_inside(event));
