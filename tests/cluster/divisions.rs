@@ -121,6 +121,23 @@ fn correlation_is_completed_by_the_retry_after_the_parent_was_unavailable() {
 }
 
 #[test]
+fn correlation_of_the_parent_has_the_requested_durability() {
+    let cluster = divided_cluster();
+    add_rule(&cluster, EIGHT_HOSTS);
+    write_flows(&cluster, eight_connections(0, 60, &[2, 1], "10.0.5.2"));
+
+    cluster.run("send conn.log --to us-1 --site eu --durability global");
+    cluster.nodes.kill("eu-1");
+    until("another region has the finding", || {
+        let has_finding = |node| {
+            let all = Value::from(findings(cluster.dir(), &["--node", node]));
+            all.to_string().contains("Eight hosts")
+        };
+        ["us-1", "ap-1"].into_iter().any(has_finding).then_some(())
+    });
+}
+
+#[test]
 fn sweeps_across_divisions_are_found_from_inside_and_outside() {
     let cluster = divided_cluster();
     let sweep = |source: &'static str| {

@@ -470,6 +470,7 @@ impl DispatchLoop {
         if sorted::is_sorted_stream(&source) {
             batches.iter_mut().for_each(sorted::restore_offsets);
         }
+        let has_copies = !copies.is_empty();
         queues.push(own_queue(site, id, batches));
         queues.push(copies_queue(site, id, &source, copies));
 
@@ -483,6 +484,7 @@ impl DispatchLoop {
             slice: work.map(|work| work.target.slice),
             scope,
             _layout: part.map(|(layout, _)| Arc::clone(layout)),
+            has_copies,
             durability,
             copies: earlier,
             origin,

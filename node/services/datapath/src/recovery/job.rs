@@ -32,6 +32,9 @@ pub struct Job {
     pub scope: Option<CountScope>,
     /// Keeps the layout in use until the verdicts are in the ledger.
     pub _layout: Option<Arc<Layout>>,
+    /// Whether the job has copies from other parts of a divided site. The alerts on those are in no
+    /// receipt.
+    pub has_copies: bool,
     pub durability: Durability,
     /// Earlier results for retried events, whose replication may have failed.
     pub copies: VerdictCopies,

@@ -278,11 +278,18 @@ impl VerdictWriter {
         &self,
         record: &DetectionRecord,
     ) -> Result<Vec<Vec<ReplicatedFinding>>, Error> {
-        let ChangedFindings { by_job, arrivals } = self.changed_findings(record);
+        let ChangedFindings { mut by_job, arrivals } = self.changed_findings(record);
         let wall = self.clock.wall();
-        let mut changed =
+        let late =
             finding_counts::late_records(&record.findings, &record.late_hits, wall, &self.findings);
-        changed.extend(by_job.iter().flatten().cloned());
+        let changed: Vec<_> = late.iter().chain(by_job.iter().flatten()).cloned().collect();
+
+        // The findings of passed matches need the durability of the request that brought them.
+        for (job, findings) in lock(&self.state).jobs_of(record).zip(&mut by_job) {
+            if job.has_copies && job.durability > Durability::Local {
+                findings.extend_from_slice(&late);
+            }
+        }
         if changed.is_empty() {
             return Ok(by_job);
         }

@@ -67,6 +67,7 @@ fn job((start, end): (u64, u64), events: Vec<(u32, u64)>) -> (Job, DetectionReco
     let job = Job {
         site: domain::SiteId::default(),
         scope: None,
+        has_copies: false,
         _layout: None,
         source: "log".into(),
         id: domain::SourceId(0),
