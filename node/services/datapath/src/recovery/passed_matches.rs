@@ -61,6 +61,13 @@ impl PassedMatches {
         }
     }
 
+    /// Drops the matches that only a retry would need, because they may name an erased subject.
+    pub fn forget_read(&self) {
+        let mut retained = lock(&self.retained);
+        retained.entries.retain(|entry| !entry.is_read);
+        retained.bytes = retained.entries.iter().map(|entry| entry.bytes).sum();
+    }
+
     /// Returns the matches in these ranges of sources, as far as they fit into a response.
     pub fn read(&self, division: SiteId, ranges: Vec<(Text, Range<u64>)>) -> Vec<PassedLog> {
         let mut retained = lock(&self.retained);

@@ -98,6 +98,7 @@ impl DispatchLoop {
         if self.erased != erasures.digest() {
             self.erased = erasures.digest();
             self.deps.identity.forget(&erasures);
+            self.deps.writer.passed.forget_read();
             self.dispatcher.forget(&erasures).await;
         }
     }
