@@ -72,7 +72,7 @@ def check_usage(command: str) -> None:
             del call[1:3]
 
         # Values may be placeholders, so each option is looked up in the help instead of parsed.
-        names = list(itertools.takewhile(re.compile(r"[a-z][a-z-]*").fullmatch, call))
+        names = list(itertools.takewhile(re.compile(r"[a-z][a-z0-9-]*").fullmatch, call))
         # The short help of the program itself leaves out the global options.
         request = ["--help"] if names[1:] else ["help", "--all"]
         usage = shell(shlex.join([*names, *request]))
