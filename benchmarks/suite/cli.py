@@ -15,7 +15,8 @@ from suite import page
 from suite.context import REPOSITORY, Context, SectionError
 
 SECTIONS = """machine real-logs methods recordings captures campaigns tabular noise forecasts speed
-    sigma reading memory archive divisions scaling failover idle large-clusters year api containment chaos""".split()
+    sigma reading memory archive scaling divisions latency monitoring failover idle large-clusters
+    year api containment chaos""".split()
 SCALABLE_SECTIONS = ["sigma", "reading", "archive"]
 
 

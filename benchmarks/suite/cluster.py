@@ -9,6 +9,7 @@ import tomllib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from http.client import HTTPConnection
 from pathlib import Path
 
 from suite.context import REPOSITORY, Context, SectionError, extract
@@ -66,10 +67,25 @@ def free_ports() -> int:
 
 
 @contextmanager
-def up(context: Context, options: str) -> Iterator[dict[str, Node]]:
-    """Runs a new cluster, which the context's commands then use. Yields its nodes by name."""
+def up(context: Context, options: str, settings: str = "") -> Iterator[dict[str, Node]]:
+    """Runs a new cluster, which the context's commands then use. Yields its nodes by name.
+
+    `settings` are appended to the configuration of each node.
+    """
+    options = f"--port={free_ports()} {options}"
+    if settings:
+        with running(context, options) as nodes:
+            for node in nodes.values():
+                node.config().write_text(node.config().read_text() + settings)
+    with running(context, options) as nodes:
+        yield nodes
+    shutil.rmtree(context.work / "watchfire-cluster")
+
+
+@contextmanager
+def running(context: Context, options: str) -> Iterator[dict[str, Node]]:
     log = context.work / "up.log"
-    command = [str(context.binary), "up", f"--port={free_ports()}", *options.split()]
+    command = [str(context.binary), "up", *options.split()]
     with log.open("w") as output, context.spawn(command, stdout=output, stderr=output) as process:
         deadline = time.monotonic() + START_TIMEOUT_SECONDS
         while "\nready" not in log.read_text():
@@ -85,7 +101,23 @@ def up(context: Context, options: str) -> Iterator[dict[str, Node]]:
         finally:
             process.terminate()
             process.wait(START_TIMEOUT_SECONDS)
-    shutil.rmtree(context.work / "watchfire-cluster")
+
+
+class Api:
+    """A persistent connection to a node's API, with a new key for the role."""
+
+    def __init__(self, context: Context, node: Node, role: str) -> None:
+        key = context.watchfire(f"access key benchmark --role {role}").split()[0]
+        context.watchfire("cluster wait")
+        self.headers = {"Authorization": f"Bearer {key}", "Content-Type": "application/json"}
+        self.connection = HTTPConnection("127.0.0.1", node.api_port(), START_TIMEOUT_SECONDS)
+
+    def call(self, method: str, path: str, body: bytes | None = None) -> None:
+        self.connection.request(method, path, body, self.headers)
+        response = self.connection.getresponse()
+        content = response.read()
+        if response.status >= 300:
+            raise SectionError(f"{method} {path} returned {response.status}: {content!r}")
 
 
 def run_scenario(context: Context, module: str, **settings: int) -> str:

@@ -1,5 +1,6 @@
 """Compares `detect` with the Sigma engine rsigma, on SigmaHQ's rules."""
 
+import gzip
 from collections.abc import Iterator
 from dataclasses import dataclass
 
@@ -11,46 +12,46 @@ from suite.timing import alternate
 @dataclass(frozen=True)
 class Job:
     title: str
-    generator_options: str
-    hours: int
     log: str
     rules: str
-    # The fastest ones for these rules.
-    rsigma_options: str
-    goal: float | None
+    goal: float
+    # Empty for a real log, whose title is the name of its set.
+    generator_options: str = ""
+    hours: int = 0
 
 
 JOBS = [
-    Job(
-        title="Windows JSON",
-        generator_options="--format windows --hosts 100 --users 80",
-        hours=24,
-        log="windows.json",
-        rules="windows",
-        rsigma_options="-p sysmon --logsource-routing --event-logsource product=windows",
-        goal=None,
-    ),
-    Job(
-        title="Zeek JSON",
-        generator_options="--format zeek-json",
-        hours=20,
-        log="conn.json",
-        rules="network/zeek",
-        rsigma_options="",
-        goal=0.7,
-    ),
+    Job("Windows JSON", "windows.json", "windows", 0.5, "windows --hosts 100 --users 80", 24),
+    Job("Zeek JSON", "conn.json", "network/zeek", 0.8, "zeek-json", 20),
+    Job("windows-otrf-lsass", "events.jsonl", "windows", 0.7),
+    Job("windows-lmd-controller", "sysmon.jsonl", "windows", 0.7),
 ]
+# The fastest ones for these rules.
+RSIGMA_OPTIONS = {
+    "windows": "-p sysmon --logsource-routing --event-logsource product=windows",
+    "network/zeek": "",
+}
+
+
+def prepare(context: Context, job: Job) -> str:
+    """Writes the job's log as a plain file, which both programs read, and returns its path."""
+    if job.generator_options:
+        hours = context.size(job.hours, quick=1) * context.scale
+        context.watchfire(f"generate --out logs --hours {hours} --format {job.generator_options}")
+        return f"logs/{job.log}"
+
+    packed = context.data(f"real/{job.title}/logs/{job.log}.gz")
+    (context.work / job.log).write_bytes(gzip.decompress(packed.read_bytes()))
+    return job.log
 
 
 def compare(context: Context, job: Job, table: Table) -> None:
     rules = context.data(f"data/sigma/rules/{job.rules}")
-    hours = context.size(job.hours, quick=1) * context.scale
-    log = f"logs/{job.log}"
-    context.watchfire(f"generate --out logs --hours {hours} {job.generator_options}")
+    log = prepare(context, job)
     context.watchfire(f"train {log} --output {job.log}.model")
 
     detect = f"detect {log} --no-state --quiet --model {job.log}.model --no-shipped-rules --rules"
-    rsigma = f"rsigma engine eval --cross-rule-ac {job.rsigma_options} -e @{log} -r"
+    rsigma = f"rsigma engine eval --cross-rule-ac {RSIGMA_OPTIONS[job.rules]} -e @{log} -r"
     times = alternate(
         context.rounds if context.scale == 1 else 1,
         {
@@ -67,8 +68,8 @@ def compare(context: Context, job: Job, table: Table) -> None:
         len(list(rules.rglob("*.yml"))),
         f"{ours:.2f} s",
         f"{theirs:.2f} s",
-        at_most(ours / theirs, job.goal or 1),
-        str(job.goal or "–"),
+        at_most(ours / theirs, job.goal),
+        str(job.goal),
     )
 
 
@@ -77,5 +78,7 @@ def measure(context: Context) -> Iterator[Table]:
     peer = context.run(["rsigma", "--version"]).splitlines()[0]
     table = Table("sigma", ["Log", "Events", "Rules", "Watchfire", peer, "Ratio", "Goal"])
     for job in JOBS:
-        compare(context, job, table)
+        # A real log has only one size.
+        if job.generator_options or context.scale == 1:
+            compare(context, job, table)
     yield table
