@@ -2,7 +2,7 @@
 
 use crate::exit;
 use crate::prompt::{ClusterArgs, emit, progress_bar};
-use admin::ArchiveObject;
+use admin::{ArchiveObject, PartitionColumns};
 use anyhow::{Result, anyhow, ensure};
 use clap::{Args, Subcommand};
 use formatting::plural;
@@ -42,6 +42,9 @@ pub struct ExportArgs {
     /// Split the segments by tenant, site, log and day, as in a bucket
     #[arg(long)]
     partitioned: bool,
+    /// Leave tenant, site and log to the paths, as PyArrow's `read_table` and pandas need
+    #[arg(long, requires = "partitioned")]
+    no_partition_columns: bool,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -54,13 +57,14 @@ pub async fn run(ArchiveCommand::Export(args): &ArchiveCommand) -> Result<ExitCo
 
     host::files::create_private_dir(&args.to)?;
     let bar = progress_bar(Some(segments.len() as u64), "{bar} {pos}/{len}");
+    let columns = PartitionColumns::kept_if(!args.no_partition_columns);
     let mut files = 0;
     let mut exported = 0;
     for (id, holders) in bar.wrap_iter(segments.iter()) {
         // The ID becomes a file name, so it must not lead out of the directory.
         ensure!(!id.contains(['/', '.']), "a node listed the invalid segment {id:?}");
         let downloaded = if args.partitioned {
-            cluster.segment_parts(id, holders).await
+            cluster.segment_parts(id, holders, columns).await
         } else {
             let key = format!("{id}.parquet");
             cluster.segment(id, holders).await.map(|content| vec![ArchiveObject { key, content }])

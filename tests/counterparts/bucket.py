@@ -15,6 +15,7 @@ from harness import FOLDER, NODES, OPENER, Cluster, require, until
 
 USER = "watchfire"
 PASSWORD = "only-for-this-test"
+IN_US = pyarrow.dataset.field("site") == "us"
 # The view that the manual shows.
 VIEW = """CREATE VIEW events AS
 SELECT time, tenant, site, log, day, source, product, class, src_ip, src_port, dst_ip, dst_port, user, query,
@@ -27,7 +28,13 @@ class Bucket:
         require("minio")
         address = f"127.0.0.1:{cluster.spare_ports[0]}"
         self.url = f"http://{address}"
-        self.config = f'[archive]\nseal_secs = 1\n[archive.bucket]\nurl = "s3://logs/watchfire"\nendpoint = "{self.url}"\n'
+        self.config = f"""[archive]
+seal_secs = 1
+[archive.bucket]
+url = "s3://logs/watchfire"
+endpoint = "{self.url}"
+partition_columns = false
+"""
         cluster.env |= {"AWS_ACCESS_KEY_ID": USER, "AWS_SECRET_ACCESS_KEY": PASSWORD}
 
         settings = {"MINIO_ROOT_USER": USER, "MINIO_ROOT_PASSWORD": PASSWORD, "MINIO_UPDATE": "off",
@@ -84,12 +91,10 @@ def check_partitions(cluster: Cluster, bucket: Bucket) -> None:
 
     assert len(bucket.query("SELECT * FROM events")) == 44
     files = pyarrow.fs.S3FileSystem(endpoint_override=bucket.url, access_key=USER, secret_key=PASSWORD, region="us-east-1")
-    partitioning = pyarrow.dataset.partitioning(flavor="hive")
-    assert pyarrow.parquet.read_table("logs/watchfire/events/", filesystem=files, partitioning=partitioning).num_rows == 44
-    # These two rely on `site` being a text column of the objects, which the bare `read_table` rejects.
-    for layout in ["hive", None]:
-        dataset = pyarrow.dataset.dataset("logs/watchfire/events/", filesystem=files, partitioning=layout)
-        assert dataset.to_table(filter=pyarrow.dataset.field("site") == "us").num_rows == 1
+    assert pyarrow.parquet.read_table("logs/watchfire/events/", filesystem=files).num_rows == 44
+    assert pyarrow.parquet.read_table("logs/watchfire/events/", filesystem=files, filters=IN_US).num_rows == 1
+    dataset = pyarrow.dataset.dataset("logs/watchfire/events/", filesystem=files, partitioning="hive")
+    assert dataset.to_table(filter=IN_US).num_rows == 1
     everything = "SELECT * FROM read_parquet('s3://logs/watchfire/events/*/*/*/*/*.parquet', union_by_name = true)"
     assert len(bucket.query(everything)) == 44
 
@@ -97,6 +102,18 @@ def check_partitions(cluster: Cluster, bucket: Bucket) -> None:
         's3://logs/watchfire/events/tenant=default/*/log=security/day=2026-01-05/*.parquet', union_by_name = true)
         WHERE EventID = 7 AND site = 'eu'"""
     assert bucket.query(by_field) == [[20]]
+
+
+def check_exports(cluster: Cluster) -> None:
+    cluster.run("archive", "export", "--partitioned", "--no-partition-columns", "--out", "renamed")
+    assert pyarrow.parquet.read_table(cluster.dir / "renamed/events", filters=IN_US).num_rows == 1
+
+    # By default, a reader that ignores the paths finds the partitions among the columns.
+    cluster.run("archive", "export", "--partitioned", "--out", "kept")
+    kept = cluster.dir / "kept/events"
+    assert pyarrow.dataset.dataset(kept).to_table(filter=IN_US).num_rows == 1
+    partitioning = pyarrow.dataset.partitioning(flavor="hive")
+    assert pyarrow.parquet.read_table(kept, partitioning=partitioning, filters=IN_US).num_rows == 1
 
 
 def check_pruning(bucket: Bucket) -> None:
@@ -129,6 +146,7 @@ def check_restore(cluster: Cluster, bucket: Bucket) -> None:
         cluster.wait_ready(node)
     cluster.settle("--all")
     assert cluster.run("search", "* | count") == "42\n"
+    assert cluster.run("search", "--site", "eu", "log:system | count") == "20\n"
 
 
 def check_encryption(cluster: Cluster, bucket: Bucket) -> None:
@@ -150,6 +168,7 @@ def run(cluster: Cluster) -> None:
     bucket = Bucket(cluster)
     cluster.start(bucket.config)
     check_partitions(cluster, bucket)
+    check_exports(cluster)
     check_pruning(bucket)
     check_erasure(cluster, bucket)
     check_restore(cluster, bucket)

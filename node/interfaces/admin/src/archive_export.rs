@@ -2,7 +2,7 @@
 
 use super::client::node_errors;
 use super::{ClusterClient, Error, NodeClient};
-use archive::{Object, client};
+use archive::{Object, PartitionColumns, client};
 use search::TimeRange;
 use std::collections::BTreeMap;
 
@@ -43,9 +43,14 @@ impl ClusterClient {
     }
 
     /// Downloads a segment, and splits it by site, log and day as in a bucket.
-    pub async fn segment_parts(&self, id: &str, holders: &[String]) -> Result<Vec<Object>, Error> {
+    pub async fn segment_parts(
+        &self,
+        id: &str,
+        holders: &[String],
+        columns: PartitionColumns,
+    ) -> Result<Vec<Object>, Error> {
         let content = self.segment(id, holders).await?;
-        archive::split_export(id, content, self.transport.tenant())
+        archive::split_export(id, content, self.transport.tenant(), columns)
             .map_err(|error| Error::Unexpected(format!("it is unreadable: {error}")))
     }
 }

@@ -65,7 +65,7 @@ pub use self::actors::ActorDetail;
 pub use self::learning::RetrainingUpdate;
 pub use self::privacy::FoundSubject;
 pub use access::{AuditPage, FoundToken, IssuedToken, find_token, issue_token, region_set};
-pub use archive::Object as ArchiveObject;
+pub use archive::{Object as ArchiveObject, PartitionColumns};
 pub use archive_export::ArchiveListing;
 pub use assignees::{AssigneeError, Operator, resolve_assignee};
 pub use bundles::{BundleStep, Rollouts};

@@ -1,5 +1,6 @@
 //! The `[archive]` section of a node's configuration.
 
+use crate::PartitionColumns;
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
@@ -48,6 +49,10 @@ pub struct BucketConfig {
     pub endpoint: Option<String>,
     /// The bucket's region. Defaults to `us-east-1`.
     pub region: Option<String>,
+    /// Whether objects have the columns `tenant`, `site` and `log`, which are also in their paths.
+    /// PyArrow's `read_table` and pandas need `false`. Change it only together with `url`. Defaults
+    /// to true.
+    pub partition_columns: Option<bool>,
 }
 
 impl Default for ArchiveConfig {
@@ -128,6 +133,10 @@ impl ArchiveConfig {
 }
 
 impl BucketConfig {
+    pub(crate) fn partition_columns(&self) -> PartitionColumns {
+        self.partition_columns.map(PartitionColumns::kept_if).unwrap_or_default()
+    }
+
     /// Returns the bucket's name and the prefix.
     pub fn location(&self) -> Option<(&str, &str)> {
         let rest = self.url.strip_prefix("s3://")?;

@@ -39,6 +39,7 @@ pub use config::{ArchiveConfig, ArchiveConfigError, BucketConfig, MAX_SEAL_MB};
 pub use frame::{PositionedBatch, Received};
 pub use maintenance::{AnalysisError, Analyzer};
 pub use personal::ErasureSample;
+pub use segment::partition::PartitionColumns;
 pub use upload::{CommittedErasures, Object, split_export};
 
 use actors::detection::provider::ValueProvider;

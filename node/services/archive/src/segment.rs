@@ -31,6 +31,10 @@ use write::{FilePlan, GroupWriter, Medium};
 /// The footer's entry for the [`SegmentInfo`].
 const INFO_KEY: &str = "watchfire.segment";
 
+/// The format version of a part that has no column with the name of a partition. Its rows are
+/// those of version 2.
+const RENAMED_VERSION: u32 = 3;
+
 /// The limits of a row group. Each repeats the dictionaries, so one should hold a whole journal.
 const GROUP_ROWS: usize = 32_768;
 const GROUP_BYTES: usize = 24 << 20;
@@ -139,7 +143,7 @@ fn write_records(
     version: Version,
     medium: Medium,
 ) -> Result<(SegmentInfo, Vec<u8>)> {
-    info.version = version as u32;
+    info.version = info.version.max(version as u32);
     info.rows = records.len() as u64;
     info.is_sealed = true;
 
@@ -149,7 +153,7 @@ fn write_records(
 
     let common = CommonColumns::new(records);
     let filtered_keys = if medium == Medium::Memory { Vec::new() } else { common.filtered_keys() };
-    let plan = FilePlan { version, medium, fields: &layout.columns, filtered_keys };
+    let plan = FilePlan { medium, fields: &layout.columns, filtered_keys };
     let mut file = plan.create(&info)?;
 
     let mut rest = &mut order[..];

@@ -18,9 +18,10 @@
 use crate::adapters::bucket::{Bucket, BucketError, Destination, Sizes};
 use crate::adapters::files::SEGMENT;
 use crate::catalog::Catalog;
+use crate::config::BucketConfig;
 use crate::inventory::Inventory;
 use crate::segment::SegmentInfo;
-use crate::segment::partition::{self, Part};
+use crate::segment::partition::{self, Part, PartitionColumns};
 use crate::{Archive, Error, Member};
 use bytes::Bytes;
 use cluster::BoxFuture;
@@ -96,10 +97,11 @@ pub fn split_export(
     id: &str,
     content: Vec<u8>,
     tenant: Option<&str>,
+    columns: PartitionColumns,
 ) -> Result<Vec<Object>, Error> {
     let parts = SerializedFileReader::new(Bytes::from(content))
         .map_err(reason)
-        .and_then(|file| partition::split(&file, id))
+        .and_then(|file| partition::split(&file, id, columns))
         .map_err(|reason| Error::Segment { reason })?;
 
     let to_object = |Part { path, content }| Object { key: part_key(tenant, &path), content };
@@ -173,7 +175,12 @@ impl Upload {
     }
 
     /// Makes the objects to write, given the `outdated` ones in the bucket. Blocks.
-    pub fn prepare(&self, catalog: &Catalog, mut outdated: Sizes) -> Result<Stages> {
+    pub fn prepare(
+        &self,
+        catalog: &Catalog,
+        mut outdated: Sizes,
+        columns: PartitionColumns,
+    ) -> Result<Stages> {
         let id = &self.info.id;
         let mut stages = Stages::new();
         let mut add = |stage, key, content| {
@@ -199,7 +206,7 @@ impl Upload {
         }
 
         if needs_parts {
-            for Part { path, content } in partition::split(&*catalog.open(id)?, id)? {
+            for Part { path, content } in partition::split(&*catalog.open(id)?, id, columns)? {
                 let key = self.part_key(&path);
                 let stage = match outdated.remove(&key) {
                     None => Stage::Create,
@@ -210,7 +217,7 @@ impl Upload {
             }
         }
         for key in outdated.into_keys() {
-            add(Stage::Empty, key, partition::empty_part(&self.info)?);
+            add(Stage::Empty, key, partition::empty_part(&self.info, columns)?);
         }
         Ok(stages)
     }
@@ -306,7 +313,9 @@ impl Archive {
         let upload = self.with_catalog(start).await.map_err(Failure::Segment)?;
         let outdated = upload.find_outdated(bucket).await?;
 
-        let prepare = move |catalog: &_| upload.prepare(catalog, outdated);
+        let config = self.deps.config.bucket.as_ref();
+        let columns = config.map(BucketConfig::partition_columns).unwrap_or_default();
+        let prepare = move |catalog: &_| upload.prepare(catalog, outdated, columns);
         let stages = self.with_catalog(prepare).await.map_err(Failure::Segment)?;
         send(bucket, stages, fence).await
     }

@@ -88,7 +88,7 @@ const fn default_backfill() -> u32 {
 impl S3Config {
     fn bucket(&self) -> BucketConfig {
         let Self { url, endpoint, region, .. } = self.clone();
-        BucketConfig { url, endpoint, region }
+        BucketConfig { url, endpoint, region, partition_columns: None }
     }
 
     fn open(&self) -> Result<Bucket, BucketError> {

@@ -6,7 +6,8 @@
 
 use super::{Catalog, Entry, Result, reason};
 use crate::adapters::files::{OUTDATED, UPLOADED};
-use crate::segment::{SegmentInfo, partition};
+use crate::segment::SegmentInfo;
+use crate::segment::partition::{self, PartitionColumns};
 use domain::lock;
 use std::collections::BTreeSet;
 use std::io::ErrorKind;
@@ -53,7 +54,8 @@ impl Catalog {
         let Some(info) = self.first(may_have_parts) else { return Ok(()) };
 
         let mut paths = self.outdated_paths(id)?;
-        let parts = partition::split(&*self.open(id)?, info.whole_id().unwrap_or(id))?;
+        let whole_id = info.whole_id().unwrap_or(id);
+        let parts = partition::split(&*self.open(id)?, whole_id, PartitionColumns::default())?;
         paths.extend(parts.into_iter().map(|part| part.path));
 
         let json = serde_json::to_vec(&paths).map_err(reason)?;

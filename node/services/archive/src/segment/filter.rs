@@ -119,7 +119,6 @@ pub(crate) fn select(
     let used = used_fields(groups, rows)?;
     let filtered_keys = (0..KEYS.len()).filter(|index| has_bloom_filter(FIRST_KEY + index));
     let plan = FilePlan {
-        version: read::version(info)?,
         medium: Medium::Disk,
         fields: &Vec::from_iter(used.iter().map(describe)),
         filtered_keys: filtered_keys.map(|index| KEYS[index].column).collect(),

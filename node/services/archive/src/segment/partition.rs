@@ -8,7 +8,7 @@
 
 use super::read::{self, Group, Result};
 use super::reparse::{KeyedRow, write_rows};
-use super::{Medium, SITE, SOURCE, SegmentInfo, filter};
+use super::{Medium, RENAMED_VERSION, SITE, SOURCE, SegmentInfo, filter};
 use crate::frame::Version;
 use domain::Timestamp;
 use parquet::file::reader::FileReader;
@@ -57,6 +57,32 @@ impl SegmentInfo {
     }
 }
 
+/// The treatment of the columns `tenant`, `site` and `log`, whose names are also in a part's path.
+///
+/// No choice suits all readers. PyArrow's `read_table` rejects the columns, and a reader that
+/// ignores the path needs them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum PartitionColumns {
+    #[default]
+    Kept,
+    Renamed,
+}
+
+impl PartitionColumns {
+    pub const fn kept_if(is_kept: bool) -> Self {
+        if is_kept { Self::Kept } else { Self::Renamed }
+    }
+
+    /// Returns the format version of the parts of `whole`.
+    const fn version(self, whole: &SegmentInfo) -> u32 {
+        match self {
+            Self::Renamed => RENAMED_VERSION,
+            Self::Kept if whole.version == RENAMED_VERSION => Version::V2 as u32,
+            Self::Kept => whole.version,
+        }
+    }
+}
+
 pub(crate) struct Part {
     /// The directories and the ID, as in `site=eu/log=sshd/day=2026-01-05/ID`.
     pub path: String,
@@ -97,8 +123,13 @@ struct RowPosition {
 type Partitions = BTreeMap<Partition, Vec<RowPosition>>;
 
 /// Returns the parts of the segment `id`. The same rows always give the same paths.
-pub(crate) fn split(file: &dyn FileReader, id: &str) -> Result<Vec<Part>> {
-    let whole = read::info(file)?;
+pub(crate) fn split(
+    file: &dyn FileReader,
+    id: &str,
+    columns: PartitionColumns,
+) -> Result<Vec<Part>> {
+    let mut whole = read::info(file)?;
+    whole.version = columns.version(&whole);
     let groups = Group::open_all(file)?;
 
     let mut unassigned = read_rows(&groups)?;
@@ -118,8 +149,9 @@ pub(crate) fn split(file: &dyn FileReader, id: &str) -> Result<Vec<Part>> {
 }
 
 /// Returns a part without rows, which reveals nothing about the records of `whole`.
-pub(crate) fn empty_part(whole: &SegmentInfo) -> Result<Vec<u8>> {
-    filter::select(&[], &describe(whole, &[], &[])?, &[])
+pub(crate) fn empty_part(whole: &SegmentInfo, columns: PartitionColumns) -> Result<Vec<u8>> {
+    let info = SegmentInfo { version: columns.version(whole), ..describe(whole, &[], &[])? };
+    filter::select(&[], &info, &[])
 }
 
 /// Reads all rows by group. Reading those of each part would decompress the pages repeatedly.

@@ -3,7 +3,8 @@
 use super::column::{Column, Cursor};
 use super::write::fixed_columns;
 use super::{
-    EVENT, FIRST_FIELD, FIRST_KEY, INFO_KEY, OFFSET, RAW, REST, SCHEMA, SHAPE, SITE, SOURCE,
+    EVENT, FIRST_FIELD, FIRST_KEY, INFO_KEY, OFFSET, RAW, RENAMED_VERSION, REST, SCHEMA, SHAPE,
+    SITE, SOURCE,
 };
 use super::{SegmentInfo, TIME, Version, overlap};
 use domain::Timestamp;
@@ -35,14 +36,18 @@ pub(crate) fn info(file: &dyn FileReader) -> Result<SegmentInfo> {
     let info: SegmentInfo = serde_json::from_str(json.ok_or("it is not a segment of Watchfire")?)
         .map_err(|error| error.to_string())?;
 
-    let fixed = fixed_columns(version(&info)?).map_err(reason)?;
-    if !metadata.schema().get_fields().starts_with(&fixed) {
+    let fixed = fixed_columns(info.version).map_err(reason)?;
+    if version(&info).is_err() || !metadata.schema().get_fields().starts_with(&fixed) {
         return Err(NEWER_RELEASE.into());
     }
     Ok(info)
 }
 
+/// Returns the version of a segment's rows.
 pub(super) fn version(info: &SegmentInfo) -> Result<Version> {
+    if info.version == RENAMED_VERSION {
+        return Ok(Version::V2);
+    }
     Version::from_number(info.version).ok_or_else(|| NEWER_RELEASE.into())
 }
 

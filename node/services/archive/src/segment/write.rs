@@ -2,7 +2,7 @@
 
 use super::dictionary::NULL;
 use super::pages::Chunk;
-use super::{GROUP_ROWS, INFO_KEY, SegmentInfo, Version};
+use super::{GROUP_ROWS, INFO_KEY, RENAMED_VERSION, SegmentInfo, Version};
 use parquet::basic::{
     Compression, Encoding, LogicalType, Repetition, Type as PhysicalType, ZstdLevel,
 };
@@ -41,7 +41,6 @@ pub(super) struct FieldColumn {
 
 /// The choices that differ between segments.
 pub(super) struct FilePlan<'a> {
-    pub version: Version,
     pub medium: Medium,
     pub fields: &'a [FieldColumn],
     /// The key columns that get a Bloom filter, on the same condition as fields.
@@ -50,7 +49,7 @@ pub(super) struct FilePlan<'a> {
 
 impl FilePlan<'_> {
     pub fn create(&self, info: &SegmentInfo) -> Result<SerializedFileWriter<Vec<u8>>> {
-        let mut columns = fixed_columns(self.version)?;
+        let mut columns = fixed_columns(info.version)?;
         for field in self.fields {
             let is_text = field.physical == PhysicalType::BYTE_ARRAY;
             let column = Type::primitive_type_builder(&field.name, field.physical)
@@ -64,7 +63,7 @@ impl FilePlan<'_> {
     }
 
     fn properties(&self, info: &SegmentInfo) -> Result<WriterProperties> {
-        let info =
+        let description =
             serde_json::to_string(info).map_err(|error| ParquetError::External(error.into()))?;
         let compression = match self.medium {
             Medium::Disk | Medium::Bucket => Compression::ZSTD(ZstdLevel::try_new(ZSTD_LEVEL)?),
@@ -76,7 +75,7 @@ impl FilePlan<'_> {
             .set_data_page_row_count_limit(GROUP_ROWS)
             .set_statistics_enabled(EnabledStatistics::Chunk)
             .set_offset_index_disabled(true)
-            .set_key_value_metadata(Some(vec![KeyValue::new(INFO_KEY.into(), info)]));
+            .set_key_value_metadata(Some(vec![KeyValue::new(INFO_KEY.into(), description)]));
         // These values rarely repeat, so a dictionary would not help.
         for name in ["time", "offset"] {
             builder = builder.set_column_dictionary_enabled(name.into(), false);
@@ -84,23 +83,33 @@ impl FilePlan<'_> {
         }
 
         let filtered = self.fields.iter().filter(|field| field.has_bloom_filter);
-        for name in filtered.map(|field| &*field.name).chain(self.filtered_keys.iter().copied()) {
+        let keys = self.filtered_keys.iter().map(|key| column_name(key, info.version));
+        for name in filtered.map(|field| &*field.name).chain(keys) {
             builder = builder.set_column_bloom_filter_enabled(name.into(), true);
         }
         Ok(builder.build())
     }
 }
 
-/// Returns the columns with which every segment of a version begins.
-pub(super) fn fixed_columns(version: Version) -> Result<Vec<TypePtr>> {
-    let text = |name: &str| format!("optional binary {name} (STRING);");
+/// Returns the name that a fixed column has in a format version. No field's column has a hyphen.
+fn column_name(name: &str, version: u32) -> &str {
+    match (name, version) {
+        ("site", RENAMED_VERSION) => "exact-site",
+        ("log", RENAMED_VERSION) => "exact-log",
+        ("tenant", RENAMED_VERSION) => "no-tenant",
+        _ => name,
+    }
+}
+
+/// Returns the columns with which every segment of a format version begins.
+pub(super) fn fixed_columns(version: u32) -> Result<Vec<TypePtr>> {
+    let text = |name: &str| format!("optional binary {} (STRING);", column_name(name, version));
     let key = |key: search::Key| {
         if key.is_number { format!("optional int32 {};", key.column) } else { text(key.column) }
     };
-    let added = match version {
-        Version::V1 => "",
-        Version::V2 => "optional binary shape; optional binary rest (STRING);",
-    };
+    let has_fields = version > Version::V1 as u32;
+    let added =
+        if has_fields { "optional binary shape; optional binary rest (STRING);" } else { "" };
 
     let schema = parse_message_type(&format!(
         "message record {{ required int64 time (TIMESTAMP(MICROS, true)); {} \

@@ -527,7 +527,8 @@ fn parts_have_columns_for_rare_fields_and_identifiers() {
     let segment = Sealed::new(Version::V2, format!("{tickets}{logon}\n").as_bytes());
 
     let mut found = Vec::new();
-    for part in partition::split(&*segment.catalog.open(&segment.id).unwrap(), "1").unwrap() {
+    let whole = segment.catalog.open(&segment.id).unwrap();
+    for part in partition::split(&*whole, "1", Default::default()).unwrap() {
         let file = SerializedFileReader::new(bytes::Bytes::from(part.content)).unwrap();
         let group = Group::open(&file, 0).unwrap();
         for position in ["ticket", "EventID"].iter().filter_map(|name| group.field_position(name)) {

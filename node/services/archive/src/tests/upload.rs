@@ -8,11 +8,13 @@ use crate::frame::JournalKind;
 use crate::inventory::{Day, Holder, Inventory, Page};
 use crate::segment::SegmentInfo;
 use crate::segment::partition::MAX_PARTITIONS;
+use crate::segment::partition::PartitionColumns::{self, Kept, Renamed};
 use crate::upload::{
     CommittedErasures, ErasureFence, Failure, Object, Upload, is_left_to_holders, send,
     split_export,
 };
 use erasure::{Erasures, Subject};
+use parquet::file::reader::{FileReader as _, SerializedFileReader};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -24,6 +26,7 @@ struct MemoryBucket {
     objects: RefCell<BTreeMap<String, Vec<u8>>>,
     /// Makes the writes of all keys with this text fail.
     refused: Option<&'static str>,
+    columns: PartitionColumns,
 }
 
 impl Destination for MemoryBucket {
@@ -63,7 +66,7 @@ impl MemoryBucket {
         for info in catalog.next_uploads(0) {
             let upload = Upload::new(catalog, info.clone(), None).unwrap();
             let outdated = upload.find_outdated(self).await?;
-            send(self, upload.prepare(catalog, outdated).unwrap(), &fence).await?;
+            send(self, upload.prepare(catalog, outdated, self.columns).unwrap(), &fence).await?;
             catalog.mark_uploaded(&info).unwrap();
         }
         assert_eq!(catalog.unchecked(), 0);
@@ -150,7 +153,7 @@ fn infos(catalog: &Catalog) -> Vec<SegmentInfo> {
 
 fn prepare(catalog: &Catalog) -> Vec<Object> {
     let upload = Upload::new(catalog, infos(catalog).remove(0), Some("acme")).unwrap();
-    upload.prepare(catalog, Sizes::new()).unwrap().into_values().flatten().collect()
+    upload.prepare(catalog, Sizes::new(), Kept).unwrap().into_values().flatten().collect()
 }
 
 /// Copies objects into the archive at `dir`, as an operator does.
@@ -251,22 +254,48 @@ fn split_export_has_the_keys_of_the_bucket() {
     let temp = tempfile::tempdir().unwrap();
     let catalog = sealed(temp.path(), &interleaved_log());
     let id = infos(&catalog).remove(0).id;
-    let exported = split_export(&id, catalog.dir.read(&id, "parquet").unwrap(), Some("acme"));
+    let exported = split_export(&id, catalog.dir.read(&id, "parquet").unwrap(), Some("acme"), Kept);
 
     let keys = |objects: Vec<Object>| Vec::from_iter(objects.into_iter().map(|object| object.key));
     assert_eq!(keys(exported.unwrap()), keys(prepare(&catalog)));
-    assert!(split_export(&id, b"damaged".to_vec(), None).is_err());
+    assert!(split_export(&id, b"damaged".to_vec(), None, Kept).is_err());
 }
 
 #[test]
 fn split_export_keeps_the_records_of_version_1_and_of_parts() {
-    let content = include_bytes!("../../fixtures/1.parquet").to_vec();
-    let mut objects = Vec::new();
-    for part in split_export("1", content, None).unwrap() {
-        let id = Path::new(&part.key).file_stem().unwrap().to_str().unwrap();
-        objects.extend(split_export(id, part.content, None).unwrap());
+    for [first, second] in [[Kept, Kept], [Kept, Renamed], [Renamed, Kept]] {
+        let content = include_bytes!("../../fixtures/1.parquet").to_vec();
+        let mut objects = Vec::new();
+        for part in split_export("1", content, None, first).unwrap() {
+            let id = Path::new(&part.key).file_stem().unwrap().to_str().unwrap();
+            objects.extend(split_export(id, part.content, None, second).unwrap());
+        }
+        assert_eq!(texts(&restore(tempfile::tempdir().unwrap().path(), &objects)).len(), 4);
+        assert!(objects.iter().all(|object| has_partition_columns(object) == (second == Kept)));
     }
-    assert_eq!(texts(&restore(tempfile::tempdir().unwrap().path(), &objects)).len(), 4);
+}
+
+fn has_partition_columns(object: &Object) -> bool {
+    let file = SerializedFileReader::new(bytes::Bytes::from(object.content.clone())).unwrap();
+    let columns = file.metadata().file_metadata().schema_descr().columns();
+    columns.iter().any(|column| ["tenant", "site", "log", "day"].contains(&column.name()))
+}
+
+#[tokio::test]
+async fn parts_without_partition_columns_are_restored_and_erased() {
+    let temp = tempfile::tempdir().unwrap();
+    let bucket = MemoryBucket { columns: Renamed, ..MemoryBucket::default() };
+    let origin = sealed(temp.path(), &interleaved_log());
+    bucket.update(&origin).await.unwrap();
+    let restored = restore(&temp.path().join("restored"), &bucket.below(""));
+    assert_eq!(texts(&restored), texts(&origin));
+
+    for catalog in [restored, origin] {
+        erase_mallory(&catalog);
+        bucket.update(&catalog).await.unwrap();
+        assert_eq!(bucket.texts(""), texts(&catalog));
+        assert!(!bucket.below("").iter().any(has_partition_columns));
+    }
 }
 
 #[tokio::test]
