@@ -2,8 +2,8 @@
 //!
 //! A prefilter is built from the parsed rule. A rejection is always correct, and the engine decides
 //! everything else. The prefilter does not allocate and resolves each name once, whereas the engine
-//! lowercases text on every comparison. For regular expressions and keywords, it checks for
-//! required literals. Arrays and non-ASCII text are left to the engine.
+//! lowercases text on every comparison. For regular expressions, wildcards and keywords, it checks
+//! for required literals. Arrays and non-ASCII text are left to the engine.
 //!
 //! The *engine* is the rsigma library, which evaluates Sigma rules. A test is *exact* if it decides
 //! its part of the rule, and only *necessary* if passing it proves nothing. Only exact tests can
@@ -19,6 +19,7 @@ use crate::patterns::Occurrences;
 use domain::event::PathId;
 use features::window_fields::WindowField;
 use rsigma_eval::compiler::compile_detection;
+use rsigma_eval::matcher::sigma_string_to_regex;
 use rsigma_eval::{CompiledDetection, CompiledMatcher, EventValue};
 use rsigma_parser::{
     ConditionExpr, Detection, DetectionItem, Detections, FieldSpec, Modifier, Quantifier,
@@ -420,7 +421,11 @@ fn from_value(path: &str, value: &SigmaValue, field: &FieldSpec) -> Prefilter {
         SigmaValue::String(text) => match text.as_plain() {
             Some(text) => text,
             None if has(Modifier::Re) => text.original.clone(),
-            None => return necessary(path, ValueCheck::Present),
+            None if has(Modifier::WindAsh) => return necessary(path, ValueCheck::Present),
+            None => {
+                let expression = sigma_string_to_regex(&text.parts, false);
+                return contains_any(path, required_literals(&expression));
+            }
         },
         SigmaValue::Integer(number) => number.to_string(),
         SigmaValue::Float(number) => number.to_string(),

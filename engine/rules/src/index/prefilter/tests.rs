@@ -26,7 +26,7 @@ const MODIFIERS: [&str; 15] = [
     "|windash|contains",
     "|base64offset|contains",
 ];
-const VALUES: [&str; 13] = [
+const VALUES: [&str; 17] = [
     "a",
     "AB",
     "7",
@@ -40,6 +40,10 @@ const VALUES: [&str; 13] = [
     "'(ab|xA)b?'",
     "'a-b'",
     "s",
+    "'*A?y'",
+    "'a-b*'",
+    "'*k'",
+    "'*\u{17f}'",
 ];
 const CONDITIONS: [&str; 10] = [
     "k",
@@ -112,7 +116,7 @@ proptest! {
     /// The prefilter must never reject an event that the rule matches.
     #[test]
     fn prefilter_never_rejects_a_match(
-        items in prop::collection::vec((0..7usize, 0..15usize, 0..13usize), 2..6),
+        items in prop::collection::vec((0..7usize, 0..15usize, 0..VALUES.len()), 2..6),
         condition in 0..10usize,
         texts in [0..11usize, 0..11usize],
         number in prop::option::of(0..9i64),
@@ -152,6 +156,21 @@ fn missing_keyword_skips_engine() {
         candidates
     };
     assert_eq!([1, 5].map(admitted), [1, 0]);
+}
+
+#[test]
+fn missing_text_of_a_wildcard_value_skips_engine() {
+    // Both selections are `Image: '7*'`.
+    let (prefilter, _) = rule(&[(0, 0, 7), (0, 0, 7)], 2).unwrap();
+    let index = RuleIndex::new(vec![prefilter], 0);
+    let admitted = |text| {
+        let event = event(&[6, text], None, 0);
+        let window = WindowValues::default();
+        let mut candidates = 0;
+        index.for_each_candidate(&EventView::new(&event, &window, &[]), &mut |_| candidates += 1);
+        candidates
+    };
+    assert_eq!([7, 2].map(admitted), [1, 0]);
 }
 
 #[test]
