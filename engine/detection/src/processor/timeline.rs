@@ -11,6 +11,7 @@ use domain::activity::Trace;
 use domain::timeline::{Cause, Match, Parties};
 use domain::{EventBatch, FindingId, SourceNames, Verdict, VerdictSource};
 use features::FeatureBatch;
+use std::borrow::Cow;
 
 /// The events of one finding that are stored, besides its examples. This bounds the disk writes
 /// that a flood or a scan causes.
@@ -45,13 +46,16 @@ impl MatchSelection {
 /// Returns the part of a match that depends only on its event.
 pub(super) fn describe(batch: &EventBatch, row: u32, sources: &SourceNames) -> Match {
     let event = &batch.events[row as usize];
+    let raw = batch.raw(event);
+    // The strict conversion is several times as fast, and nearly always succeeds.
+    let record = str::from_utf8(raw).map_or_else(|_| String::from_utf8_lossy(raw), Cow::Borrowed);
     Match {
         time: event.time,
         parties: Parties::of(event),
         summary: truncate(&summarize(event)).to_owned(),
         log: sources.get(batch.source_of(row)).unwrap_or_default(),
         position: event.position,
-        record: String::from_utf8_lossy(batch.raw(event)).into_owned(),
+        record: record.into_owned(),
         ..Match::default()
     }
 }
