@@ -71,11 +71,6 @@ fn region_durability_survives_node_loss() {
     send_with_kill(Layout::one_region(3), "region", 451);
 }
 
-/// Returns lines that make a node refuse to preview a log, which is then streamed from its start.
-fn unreadable_lines() -> String {
-    "{broken\n".repeat(300)
-}
-
 /// Waits without pausing, because a whole stream takes only milliseconds of simulated time.
 fn wait_for_first_part(cluster: &Cluster) {
     let has_part = |line: &str| {
@@ -88,7 +83,7 @@ fn wait_for_first_part(cluster: &Cluster) {
     }
 }
 
-/// The log is sent as a stream, resumed with a preview, and repeated through another node.
+/// The log is sent as a stream, resumed, and repeated through another node.
 #[test]
 fn streamed_log_resumes_and_counts_each_event_once() {
     let cluster = Cluster::start();
@@ -96,7 +91,7 @@ fn streamed_log_resumes_and_counts_each_event_once() {
     let text = log(0);
     let send = |lines: usize, options: &str| {
         let content: String = text.split_inclusive('\n').take(lines).collect();
-        fs::write(cluster.dir().join("auth.log"), unreadable_lines() + &content).unwrap();
+        fs::write(cluster.dir().join("auth.log"), content).unwrap();
         let result =
             cluster.json(&format!("send auth.log --year 2026 --site eu --output json {options}"));
         ["events", "earlier", "judged"].map(|name| result["auth.log"][name].as_u64().unwrap())
@@ -112,7 +107,7 @@ fn streamed_log_survives_the_crash_of_its_node() {
     let cluster = Cluster::start();
     cluster.settle();
     let dir = cluster.dir();
-    fs::write(dir.join("auth.log"), unreadable_lines() + &log(0)).unwrap();
+    fs::write(dir.join("auth.log"), log(0)).unwrap();
     let mut command = watchfire(dir);
     command.args("send auth.log --source gate --to eu-1 --year 2026 --output json".split(' '));
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -135,7 +130,6 @@ fn streamed_log_survives_the_crash_of_its_node() {
     assert_eq!(scored_events(dir, &names, |source| source == "gate"), EVENTS);
 }
 
-/// The node checks the order of both logs, and decodes them for the sender.
 #[test]
 fn interleaved_logs_are_analyzed_and_archived_once() {
     let cluster = Cluster::start_in(Layout::one_region(3), |_| {});
@@ -151,15 +145,14 @@ fn interleaved_logs_are_analyzed_and_archived_once() {
     let result = cluster.json(&format!("send even.log odd.log {options}"));
     for name in names {
         assert_eq!(result[name]["judged"], 2_000, "{result}");
-        assert_eq!(result[name]["parsed_locally"], 0, "{result}");
     }
     let again = cluster.json(&format!("send even.log odd.log --again {options}"));
-    assert_eq!(again["even.log"]["parsed_locally"], 0, "{again}");
+    assert_eq!(again["even.log"]["judged"], 0, "{again}");
     assert_records(cluster.dir(), 4_000);
 }
 
 #[test]
-fn wide_table_is_parsed_only_by_the_node() {
+fn wide_table_is_analyzed_whole() {
     let cluster = Cluster::start_in(Layout::one_region(3), |_| {});
     let names: String = (0..200).map(|n| format!(",column_{n}")).collect();
     let rows = format!("2026-01-10T10:00:00Z,10.4.5.6{}\n", ",1".repeat(200)).repeat(5_000);
@@ -167,7 +160,6 @@ fn wide_table_is_parsed_only_by_the_node() {
 
     let result = cluster.json("send wide.csv --durability region --output json");
     assert_eq!(result["wide.csv"]["judged"], 5_000, "{result}");
-    assert_eq!(result["wide.csv"]["parsed_locally"], 0, "{result}");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Sends unsorted files, which the receiving node parses and sorts, and interrupts either side.
+//! Sends unsorted files, which the sender sorts, and interrupts either side.
 
 use crate::os::{Child, Stdio, thread};
 use crate::support::cluster::Cluster;
@@ -93,25 +93,25 @@ fn finish(sender: Child) -> Sent {
 }
 
 #[test]
-fn node_sorts_counts_and_archives_a_file_and_then_its_new_lines() {
+fn file_and_then_its_new_lines_are_sorted_counted_and_archived() {
     let log = format!("{{broken\n{}", newest_first(LONG));
     let cluster = start(&log);
     let send = || {
         let report = finish(spawn_sender(&cluster, "--durability region")).report;
-        ["judged", "earlier", "quarantined", "parsed_locally"].map(|key| report[key].clone())
+        ["judged", "earlier", "quarantined"].map(|key| report[key].clone())
     };
-    assert_eq!(send(), [EVENTS, 0, 1, 0]);
-    assert_eq!(send(), [0, EVENTS, 1, 0]);
+    assert_eq!(send(), [EVENTS, 0, 1]);
+    assert_eq!(send(), [0, EVENTS, 1]);
 
     fs::write(cluster.dir().join("app.log"), log + &unordered(SHORT)).unwrap();
-    assert_eq!(send(), [EVENTS, EVENTS, 1, 0]);
+    assert_eq!(send(), [EVENTS, EVENTS, 1]);
     assert_records(cluster.dir(), 2 * EVENTS + 1);
     assert_eq!(total(&cluster, ANALYZED), 2 * EVENTS);
     assert_eq!(total(&cluster, RECEIVED), 2 * EVENTS + 1);
 }
 
 #[test]
-fn sender_takes_over_from_a_crashed_node() {
+fn sorted_pass_survives_the_crash_of_its_node() {
     for log in [unordered(VERY_LONG), newest_first(LONG)] {
         let cluster = start(&log);
         let receiver = if site_owner(cluster.dir(), "eu") == "eu-3" { "eu-2" } else { "eu-3" };
@@ -124,52 +124,25 @@ fn sender_takes_over_from_a_crashed_node() {
         assert_eq!(report["judged"], EVENTS, "{warnings}");
         assert_records(cluster.dir(), EVENTS);
         assert_eq!(total(&cluster, ANALYZED), EVENTS);
-        // The crashed node's counter is gone, and its records were not sent again.
-        assert!(total(&cluster, RECEIVED) < EVENTS / 2);
     }
 }
 
+/// The log goes through another region, whose site's owner restarts while it archives the records.
 #[test]
-fn node_with_a_small_memory_budget_leaves_a_large_file_to_the_sender() {
-    let cluster = Cluster::start_in(Layout::one_region(3), |nodes| {
-        nodes.edit_all_configs(|config| format!("memory_mb = 512\n{config}"));
-    });
-    fs::write(cluster.dir().join("app.log"), unordered(VERY_LONG)).unwrap();
+fn outage_of_the_archive_loses_no_record() {
+    for log in [unordered(VERY_LONG), newest_first(VERY_LONG)] {
+        let cluster = Cluster::start();
+        fs::write(cluster.dir().join("app.log"), log).unwrap();
+        let sender = spawn_sender(&cluster, "--site eu --to us-1");
+        wait_for_total(&cluster, RECEIVED, EVENTS / 2);
+        assert!(total(&cluster, RECEIVED) < EVENTS, "the kill would come too late");
 
-    let report = finish(spawn_sender(&cluster, "")).report;
-    assert!(report["parsed_locally"].as_u64() >= Some(EVENTS), "{report}");
-    assert_records(cluster.dir(), EVENTS);
-    assert_eq!(total(&cluster, ANALYZED), EVENTS);
-    assert_eq!(total(&cluster, RECEIVED), EVENTS);
-}
-
-/// Sends a log through another region, and restarts the site's owner while it archives the records.
-fn restart_remote_archive(cluster: &Cluster, log: &str) {
-    fs::write(cluster.dir().join("app.log"), log).unwrap();
-    let sender = spawn_sender(cluster, "--site eu --to us-1");
-    wait_for_total(cluster, RECEIVED, EVENTS / 2);
-    assert!(total(cluster, RECEIVED) < EVENTS, "the kill would come too late");
-
-    cluster.nodes.kill("eu-1");
-    thread::sleep(Duration::from_millis(500));
-    cluster.nodes.start("eu-1");
-    finish(sender);
-}
-
-#[test]
-fn sort_on_a_node_loses_no_record_to_an_outage_of_the_archive() {
-    let cluster = Cluster::start();
-    restart_remote_archive(&cluster, &newest_first(VERY_LONG));
-    assert_records(cluster.dir(), EVENTS);
-}
-
-#[test]
-fn sort_on_the_sender_loses_no_record_to_an_outage_of_the_archive() {
-    let cluster = Cluster::start_with(|nodes| {
-        nodes.edit_config("us-1", |config| format!("memory_mb = 512\n{config}"));
-    });
-    restart_remote_archive(&cluster, &unordered(VERY_LONG));
-    assert_records(cluster.dir(), EVENTS);
+        cluster.nodes.kill("eu-1");
+        thread::sleep(Duration::from_millis(500));
+        cluster.nodes.start("eu-1");
+        finish(sender);
+        assert_records(cluster.dir(), EVENTS);
+    }
 }
 
 #[test]
@@ -177,8 +150,7 @@ fn killed_sender_resumes_through_another_node() {
     let cluster = start(&unordered(SHORT));
     interrupt_sender(&cluster);
 
-    let report = finish(spawn_sender(&cluster, "--to eu-2")).report;
-    assert_eq!(report["parsed_locally"], 0);
+    finish(spawn_sender(&cluster, "--to eu-2"));
     assert_records(cluster.dir(), EVENTS);
     assert_eq!(total(&cluster, ANALYZED), EVENTS);
     assert_eq!(total(&cluster, RECEIVED), EVENTS);
@@ -242,7 +214,7 @@ fn file_that_was_edited_after_an_interruption_is_a_new_log() {
     fs::write(cluster.dir().join("app.log"), shortened).unwrap();
 
     assert_eq!(finish(spawn_sender(&cluster, "")).report["judged"], 3_500);
-    assert_records(cluster.dir(), EVENTS + 3_500);
+    assert_records(cluster.dir(), 3_500);
 }
 
 #[test]

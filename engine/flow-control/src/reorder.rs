@@ -11,7 +11,6 @@
 use domain::event::RawRef;
 use domain::limits::{LATE_SECONDS, MAX_BATCH_EVENTS, MAX_BATCH_SPAN_SECS};
 use domain::{Event, EventBatch, Timestamp, codec};
-use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 
 /// The limit on [`ReorderBuffer::buffered_bytes`] across all logs of a node, about 60,000 records.
@@ -243,62 +242,6 @@ impl ReorderBuffer {
     }
 }
 
-/// The result of an [`OrderCheck`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum OrderVerdict {
-    /// A [`ReorderBuffer`] would change nothing, and hold this much after its first batch.
-    InOrder {
-        buffered_bytes: usize,
-    },
-    Unsorted,
-}
-
-/// The lookahead of a [`ReorderBuffer`], for a caller that holds the batches itself.
-pub struct OrderCheck {
-    weigh: fn(&Event) -> usize,
-    capacity: usize,
-    evidence: OrderEvidence,
-    bytes: usize,
-    first_batch_bytes: Option<usize>,
-    is_complete: bool,
-}
-
-impl OrderCheck {
-    pub fn new(weigh: fn(&Event) -> usize, capacity: usize) -> Self {
-        let evidence = OrderEvidence::default();
-        Self { weigh, capacity, evidence, bytes: 0, first_batch_bytes: None, is_complete: false }
-    }
-
-    const fn is_full(&self) -> bool {
-        self.bytes > self.capacity / LOOKAHEAD_DIVISOR
-    }
-
-    /// Examines the next batch of the log, unless it is beyond the lookahead.
-    pub fn observe(&mut self, batch: &EventBatch) {
-        if !self.is_full() {
-            self.bytes += self.evidence.add_batch(batch, self.weigh);
-            self.first_batch_bytes.get_or_insert(self.bytes);
-        }
-    }
-
-    /// Signals the end of the log.
-    pub const fn finish(&mut self) {
-        self.is_complete = !self.is_full();
-    }
-
-    /// Returns `None` until the lookahead has ended.
-    pub fn verdict(&self) -> Option<OrderVerdict> {
-        if !self.is_complete && !self.is_full() {
-            return None;
-        }
-        if self.evidence.order(self.is_complete) != LogOrder::Chronological {
-            return Some(OrderVerdict::Unsorted);
-        }
-        let buffered_bytes = self.bytes - self.first_batch_bytes.unwrap_or(0);
-        Some(OrderVerdict::InOrder { buffered_bytes })
-    }
-}
-
 /// Counts of the steps in time between the records of the lookahead.
 #[derive(Default)]
 struct OrderEvidence {
@@ -378,38 +321,6 @@ mod tests {
             batch
         };
         events.chunks(7).map(batch).collect()
-    }
-
-    proptest! {
-        #[test]
-        fn order_check_agrees_with_the_buffer(
-            steps in prop::collection::vec(prop_oneof![40 => 0..9, 1 => -99..0], 0..99),
-            capacity in 0..400_000_usize,
-        ) {
-            let mut time = 1e9;
-            let mut events = Vec::new();
-            for step in steps {
-                time += f64::from(step);
-                events.push(event(time, 0.0));
-            }
-
-            let mut check = OrderCheck::new(|_| 9, capacity);
-            let mut buffer = ReorderBuffer::new(|_| 9);
-            for batch in batches(&events) {
-                check.observe(&batch);
-                buffer.push(batch, capacity);
-            }
-            check.finish();
-            buffer.finish();
-            buffer.pop();
-
-            let expected = if buffer.log_order() == Some(LogOrder::Chronological) {
-                OrderVerdict::InOrder { buffered_bytes: buffer.buffered_bytes() }
-            } else {
-                OrderVerdict::Unsorted
-            };
-            prop_assert_eq!(check.verdict(), Some(expected));
-        }
     }
 
     /// Returns the output timestamps and the peak buffered size.

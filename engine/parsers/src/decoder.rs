@@ -70,12 +70,6 @@ pub struct Checkpoint {
     headers: Headers,
 }
 
-impl Checkpoint {
-    pub fn has_same_headers(&self, other: &Self) -> bool {
-        self.headers == other.headers
-    }
-}
-
 /// Counts of typed and untyped fields. A field that fills a typed slot and is also stored in
 /// `extra` counts as both.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

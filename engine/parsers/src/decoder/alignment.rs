@@ -93,15 +93,6 @@ impl Decoder {
         self.adopt_clock();
     }
 
-    /// Makes the settings of the next batches differ from those of another decoder's `last` batch,
-    /// which may have ended with a table's header.
-    pub const fn separate_from(&mut self, last: TimeSettings) {
-        if let Some(alignment) = &mut self.alignment {
-            alignment.tables = last.table + 1;
-            alignment.open.table = alignment.tables;
-        }
-    }
-
     /// Returns the UTC offset of the last batch if batches are aligned, and else the current one.
     pub(super) fn last_utc_offset(&self) -> i32 {
         let current = self.options.utc_offset_seconds;

@@ -15,7 +15,7 @@ use super::{Error, ShipOutcome, ShipperContext, run_blocking};
 use crate::adapters::positions::{LogPosition, PinnedPath, is_growing};
 use crate::adapters::spool;
 use admin::SourceProgress;
-use datapath::sender::{IngestClient, LogBuffer, SendProgress};
+use datapath::sender::{LogBuffer, SendProgress};
 use host::follow::{POLL_INTERVAL, Step};
 use host::{ByteSource, Follower, InputLocation, Packing, Segment};
 use platform::task::JoinHandle;
@@ -108,7 +108,6 @@ impl ActiveLog {
         let earlier = sent.counts.events;
         let options = position.options(&ctx.config.options, segment.is_some());
         let mut log = LogBuffer::new(position.source.clone(), &options, sent);
-        log.allow_previews();
         // The range of an earlier sorted pass counts as analyzed only when resuming after its
         // start. Otherwise, as after `--again`, that pass is run again.
         if position.sorting.is_some_and(|plan| plan.start < from) {
@@ -290,11 +289,10 @@ impl Feed {
     pub async fn fill(
         &mut self,
         ctx: &mut ShipperContext,
-        client: &mut IngestClient<'_>,
         on_progress: &mut impl FnMut(u64),
     ) -> Result<(), Error> {
         if self.sorting.is_some() {
-            return self.fill_sorted(ctx, client, on_progress).await;
+            return self.fill_sorted(ctx, on_progress).await;
         }
 
         while !self.exhausted
@@ -446,7 +444,7 @@ impl Feed {
         let Some(current) = &mut self.current else { return Ok(()) };
         if let Some(pass) = &self.sorting {
             current.position.sorting = Some(pass.plan());
-            current.position.sort_progress.clone_from(&pass.progress);
+            current.position.sort_progress = pass.progress;
         }
         current.save_position(ctx)
     }

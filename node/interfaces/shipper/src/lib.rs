@@ -5,8 +5,8 @@
 //! Start with [`LogShipper`]. [`LogFollowService`] runs it inside a node.
 //!
 //! A *feed* is one open input, and a *round* sends the earliest records of all feeds. A file that
-//! is out of order is analyzed in a *sorted pass*. If no node could sort it, the feed then
-//! *repeats* the file as it is, so that the records are counted and archived.
+//! is out of order is analyzed in a *sorted pass*. The feed then *repeats* the file as it is, so
+//! that the records are counted and archived.
 
 pub mod adapters;
 mod feed;
@@ -407,12 +407,12 @@ impl LogShipper {
         let done = self.bytes_done();
         let mut on_sort_progress =
             |bytes: u64| on_progress(ShipProgress { bytes: done + bytes, stall_reason: None });
-        self.open(client, stop, &mut on_sort_progress).await;
+        self.open(stop, &mut on_sort_progress).await;
         if *stop.borrow() {
             return Ok(true);
         }
         tokio::select! {
-            filled = self.fill(client, &mut on_sort_progress) => filled?,
+            filled = self.fill(&mut on_sort_progress) => filled?,
             _ = stop.changed() => return Ok(true),
         }
         let is_changed = tokio::select! {
@@ -494,12 +494,7 @@ impl LogShipper {
     }
 
     /// Opens as many of the waiting inputs as can be merged.
-    async fn open(
-        &mut self,
-        client: &mut IngestClient<'_>,
-        stop: &mut watch::Receiver<bool>,
-        on_progress: &mut impl FnMut(u64),
-    ) {
+    async fn open(&mut self, stop: &mut watch::Receiver<bool>, on_progress: &mut impl FnMut(u64)) {
         let max_open = if self.ctx.config.sequential { 1 } else { MAX_MERGED_INPUTS };
         let mut buffered: usize = self.open.iter().map(Feed::sort_buffer_bytes).sum();
         while self.open.len() < max_open
@@ -513,8 +508,8 @@ impl LogShipper {
                 };
                 if self.ctx.has_parsers {
                     let limit = MAX_REORDER_BYTES.saturating_sub(buffered);
-                    let sorting = feed.sort(&mut self.ctx, client, limit, on_progress);
-                    // Filling a sort buffer takes long under a low quota.
+                    let sorting = feed.sort(&mut self.ctx, limit, on_progress);
+                    // Filling a sort buffer can take long.
                     tokio::select! {
                         taken = sorting => buffered += taken?,
                         Ok(()) = stop.changed() => {}
@@ -532,14 +527,10 @@ impl LogShipper {
     }
 
     /// Refills the feeds that have too little to send.
-    async fn fill(
-        &mut self,
-        client: &mut IngestClient<'_>,
-        on_progress: &mut impl FnMut(u64),
-    ) -> Result<(), Error> {
+    async fn fill(&mut self, on_progress: &mut impl FnMut(u64)) -> Result<(), Error> {
         let now = self.ctx.now();
         for feed in self.open.iter_mut().filter(|feed| feed.idle_until <= now) {
-            match feed.fill(&mut self.ctx, client, on_progress).await {
+            match feed.fill(&mut self.ctx, on_progress).await {
                 Err(error) if self.ctx.config.follow => feed.back_off(&self.ctx, &error),
                 Err(error) => feed.fail(&mut self.ctx, error).await?,
                 Ok(()) => {}

@@ -78,21 +78,18 @@ impl DataPath {
             DataRequest::Append { .. }
             | DataRequest::MultiAppend { .. }
             | DataRequest::SortedAppend { .. }
-            | DataRequest::MixedAppend { .. }
-            | DataRequest::Preview(_)
-            | DataRequest::Sort(_)
             | DataRequest::OpenStream(_)
             | DataRequest::ContinueStream(_) => {
                 let request = UnwrappedRequest { site, request, payload };
                 self.ingest_records(running, sender, request).await
             }
             DataRequest::MarkAnalyzed { durability, range } => {
-                running.ingest.previews.discard(&sender, &range.source);
                 running.ingest.mark(site, durability, &range).await
             }
-            DataRequest::KeepAlive(ids) => {
-                DataResponse::KeptAlive(running.ingest.previews.keep_alive(&sender, &ids))
-            }
+            DataRequest::Preview
+            | DataRequest::MixedAppend
+            | DataRequest::Sort
+            | DataRequest::KeepAlive => DataResponse::Refused("send the records themselves".into()),
             _ => running.serve(request, payload).await,
         }
     }
@@ -118,22 +115,11 @@ impl DataPath {
                 running.ingest.append(&sender, append, payload).await
             }
             DataRequest::MultiAppend { durability, pieces } => {
-                let pieces = pieces.into_iter().map(message::MixedSection::raw).collect();
+                let pieces = pieces.into_iter().map(|section| (section, false)).collect();
                 running.ingest.append_many(&sender, site, durability, pieces, payload).await
             }
             DataRequest::SortedAppend { durability, pieces } => {
-                let pieces = pieces.into_iter().map(Into::into).collect();
                 running.ingest.append_many(&sender, site, durability, pieces, payload).await
-            }
-            DataRequest::MixedAppend { durability, pieces } => {
-                running.ingest.append_many(&sender, site, durability, pieces, payload).await
-            }
-            DataRequest::Preview(chunk) => {
-                let rules = running.ingest.rules.current();
-                running.ingest.previews.extend(&sender, chunk, payload, rules.parsers()).await
-            }
-            DataRequest::Sort(request) => {
-                running.ingest.sort(&sender, site, request, payload).await
             }
             DataRequest::OpenStream(start) => running.ingest.open_stream(sender, site, start).await,
             DataRequest::ContinueStream(chunk) => {
@@ -219,12 +205,12 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         DataRequest::Append { .. }
         | DataRequest::MultiAppend { .. }
         | DataRequest::SortedAppend { .. }
-        | DataRequest::MixedAppend { .. }
-        | DataRequest::Preview(_)
-        | DataRequest::Sort(_)
+        | DataRequest::MixedAppend
+        | DataRequest::Preview
+        | DataRequest::Sort
         | DataRequest::OpenStream(_)
         | DataRequest::ContinueStream(_)
-        | DataRequest::KeepAlive(_)
+        | DataRequest::KeepAlive
         | DataRequest::MarkAnalyzed { .. } => {
             caller.authorize(Permission::Write(Resource::Events)).map_err(|error| error.to_string())
         }

@@ -46,23 +46,6 @@ pub const STREAM_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// within three seconds, so that a stream does not expire while its sender is delayed.
 pub const MIN_STREAM_QUOTA: u64 = MAX_PART_EVENTS as u64;
 
-/// Previews per node, and as many sorts: one full merge. Senders decode further logs too.
-pub const MAX_PREVIEWS: usize = MAX_SOURCES_PER_REQUEST;
-
-/// Batches per previewed chunk, whose outlines still fit into a frame. In a sparse or shuffled log,
-/// each record is a batch, and few are shorter than 40 bytes.
-pub const MAX_OUTLINE_BATCHES: usize = CHUNK_BYTES / 40;
-
-/// The estimated memory of the events that previews and sorts hold: one sender's sort buffer, and
-/// a chunk each of a few dozen logs.
-pub const MAX_PREVIEW_BYTES: usize = 192 << 20;
-
-/// The time for which a preview or a sort waits for its next request.
-pub const PREVIEW_IDLE_TIMEOUT: Duration = Duration::from_secs(30);
-
-/// The interval at which a sender renews the previews and sorts of files that wait for their turn.
-pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(10);
-
 /// Sources per request, equal to the number of logs that are merged by time.
 pub const MAX_SOURCES_PER_REQUEST: usize = 64;
 

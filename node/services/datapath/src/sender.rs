@@ -9,14 +9,10 @@
 
 mod buffer;
 mod multi_source;
-mod preparing;
-mod previewing;
-mod probing;
 mod streaming;
 
 pub(crate) use buffer::decoder;
 pub use buffer::{LogBuffer, SendProgress};
-pub use probing::{OrderProbe, ProbeOutcome};
 
 use crate::limits::{MAX_CONCURRENT_APPENDS, RETRY_DELAY};
 use crate::protocol::lane::call_encoded;
@@ -121,9 +117,6 @@ pub struct IngestClient<'a> {
     /// The last reason for a retry.
     reason: String,
     fallback: Fallback,
-    /// Set from a failed probe or sort to the next acknowledgement, so that only one file waits.
-    is_preparing_paused: bool,
-    renewal: preparing::Renewal,
 }
 
 impl<'a> IngestClient<'a> {
@@ -144,8 +137,6 @@ impl<'a> IngestClient<'a> {
             deadline: None,
             reason: "no node has responded yet".into(),
             fallback: Fallback::default(),
-            is_preparing_paused: false,
-            renewal: preparing::Renewal::default(),
         }
     }
 
@@ -198,31 +189,13 @@ impl<'a> IngestClient<'a> {
             return Ok(RoundOutcome::default());
         }
 
-        if self.site.as_ref().is_some_and(|site| site.is_replay) {
-            self.renewal.ids.extend(logs.iter().filter_map(|log| log.form().holder()));
-            self.keep_alive().await;
-        }
-
         self.resume_stream(logs);
         if self.choose_stream(logs).is_none() && logs.iter().any(|log| log.is_undecoded()) {
             for log in logs {
-                if self.site.is_some() {
-                    log.switch_to_appends();
-                } else {
-                    log.stop_streaming();
-                }
+                log.stop_streaming();
             }
             // The caller must fill these logs before they can be merged.
             return Ok(RoundOutcome { is_under_way: true, ..RoundOutcome::default() });
-        }
-
-        // A retry must keep the batches of the first attempt.
-        let is_retry = self.deadline.is_some();
-        if self.site.is_some() && !is_retry && self.choose_stream(logs).is_none() {
-            // The preview of a log whose turn is far off would only take memory.
-            for index in multi_source::earliest(logs, false).into_keys() {
-                logs[index].try_start_preview();
-            }
         }
 
         let mut deadline = self.deadline.take().unwrap_or_else(|| Box::pin(sleep(self.timeout)));
@@ -235,8 +208,6 @@ impl<'a> IngestClient<'a> {
             results = self.submit(logs) => results?,
         };
 
-        let is_preparation =
-            results.iter().any(|(_, result)| matches!(result, AppendResult::Prepared));
         let outcome = self.apply_results(logs, results);
         if outcome.advanced.is_empty()
             && let Some(reason) = &outcome.retry_reason
@@ -248,8 +219,6 @@ impl<'a> IngestClient<'a> {
                 RetryCause::Other => Some(deadline),
             };
             sleep(RETRY_DELAY).await;
-        } else if is_retry && is_preparation {
-            self.deadline = Some(deadline);
         }
         Ok(outcome)
     }
@@ -278,10 +247,6 @@ impl<'a> IngestClient<'a> {
                     outcome.advanced.extend(has_advanced.then_some(index));
                     continue;
                 }
-                AppendResult::Prepared => {
-                    outcome.is_under_way = true;
-                    continue;
-                }
                 AppendResult::Refused(reason) => {
                     outcome.refused.push(RefusedLog { index, reason });
                     continue;
@@ -296,7 +261,6 @@ impl<'a> IngestClient<'a> {
             outcome.retry_reason = Some(reason);
         }
 
-        self.is_preparing_paused &= outcome.advanced.is_empty();
         if failed {
             self.nodes.rotate_left(1);
         }
@@ -322,9 +286,6 @@ impl<'a> IngestClient<'a> {
         }
         if let Some(index) = streamed {
             return Ok(vec![(index, self.stream(logs[index], now).await?)]);
-        }
-        if logs.iter().any(|log| log.awaits_preview()) {
-            return Ok(self.preview_all(logs, now, |_, log| log.awaits_preview()).await);
         }
         if let Some(site) = &self.site {
             // In a replay of finished files, no log may get ahead of another's unread records.
@@ -374,29 +335,18 @@ impl<'a> IngestClient<'a> {
             let Some(body) = multi_source::request(logs, &lengths, self.durability, now) else {
                 continue;
             };
-            let uses_previews = previewing::uses_previews(logs, &lengths);
-            let (response, ()) = join(self.call(body), refill(self, logs, &lengths, now)).await;
+            let (response, ()) = join(self.call(body), refill(logs, &lengths)).await;
             let result = match response {
                 Ok(DataResponse::MultiAppend(outcomes)) => {
                     return Ok(results_by_log(lengths, outcomes));
                 }
                 Ok(DataResponse::Retry(reason)) => AppendResult::Delayed(reason),
                 Err(reason) => AppendResult::Failed(format!("{}: {reason}", self.address())),
-                Ok(_) if uses_previews => {
-                    for index in lengths.keys() {
-                        logs[*index].stop_preview();
-                    }
-                    AppendResult::Prepared
-                }
                 Ok(_) => continue,
             };
             return Ok(lengths.into_keys().map(|index| (index, result.clone())).collect());
         }
 
-        if logs[first].is_sorted_by_node() {
-            logs[first].abandon_node_sort();
-            return Ok(vec![(first, AppendResult::Prepared)]);
-        }
         if logs[first].is_sorted() {
             return Ok(vec![(first, AppendResult::Refused("cannot send a sorted batch".into()))]);
         }
@@ -495,16 +445,7 @@ impl<'a> IngestClient<'a> {
 }
 
 /// Decodes the records that will replace those of a request, while the node works on it.
-async fn refill(
-    client: &IngestClient<'_>,
-    logs: &mut [&mut LogBuffer],
-    lengths: &BTreeMap<usize, usize>,
-    now: Timestamp,
-) {
-    // The results do not matter, because the request itself shows whether the node has failed.
-    let in_flight = |index: usize| lengths.get(&index).copied().unwrap_or(0);
-    client.preview_all(logs, now, |index, log| log.wants_preview(in_flight(index))).await;
-
+async fn refill(logs: &mut [&mut LogBuffer], lengths: &BTreeMap<usize, usize>) {
     for (&index, &length) in lengths {
         while logs[index].can_decode_backlog(length) {
             // The request is sent by this task too.
@@ -530,8 +471,6 @@ enum AppendResult {
     Streamed {
         has_advanced: bool,
     },
-    /// A preview or a sort has advanced or ended, and the next round can send its records.
-    Prepared,
     /// A permanent failure.
     Refused(String),
     /// The node is waiting for the site. Another node would do the same.

@@ -12,7 +12,7 @@ use crate::owner::engine::{Engine, EngineDeps};
 use crate::owner::identity::IdentitySite;
 use crate::owner::site_owner::SiteOwner;
 use crate::receiver::accounting::{IngestStats, SourceLimits};
-use crate::receiver::ingest::{Ingest, Previews};
+use crate::receiver::ingest::Ingest;
 use crate::recovery::checkpoint_replication::CheckpointReplicator;
 use crate::recovery::checkpoints::CheckpointStore;
 use crate::recovery::filing_replication::FilingReplicator;
@@ -207,7 +207,6 @@ fn ingest(
         failed_over_at: Mutex::default(),
         quota: Mutex::default(),
         streams: Default::default(),
-        previews: Previews::within(pipeline.memory),
         delivered_news: Mutex::default(),
         losses: pipeline.losses,
         archive: None,

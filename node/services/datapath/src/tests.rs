@@ -9,9 +9,9 @@ mod feedback;
 mod hours;
 mod ledger;
 mod long_records;
+mod merging;
 mod multi_source;
 mod parity;
-mod previews;
 mod streams;
 mod view;
 

@@ -4,7 +4,7 @@
 //! A file's source name in the cluster is `HOST:PATH#HASH`, with a hash of its first bytes. A
 //! sorted pass sends the events of an out-of-order file in time order.
 
-use datapath::protocol::message::{DecoderStart, SortedOutline};
+use datapath::protocol::sorted::SortedOutline;
 use domain::SourceId;
 use host::files::{self, read};
 use host::read::ByteSource;
@@ -95,12 +95,10 @@ impl std::fmt::Display for SortPlan {
     }
 }
 
-/// The work of a sorted pass that must not be done twice.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+/// The part of a file that a sorted pass has covered.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct SortProgress {
-    /// The position up to which a node has counted and archived the records.
-    pub stored: DecoderStart,
-    /// The end of the bytes that had been read by then.
+    /// The end of the bytes that have been read.
     pub read: ReadEnd,
     /// The batches that may have been analyzed.
     pub order: OrderDigest,
@@ -249,7 +247,7 @@ impl CandidateFile<'_> {
             Some(name) => has_base_name(&position.source, name),
             None => saved.has_similar_name(self.path),
         };
-        // An interrupted sort has archived records beyond the position.
+        // An interrupted sort has sent records beyond the position.
         let read = position.sort_progress.read;
         let has_read_bytes = |file: &LogFile| file.matches(saved.head, read.tail, read.offset);
         let is_identical = has_name

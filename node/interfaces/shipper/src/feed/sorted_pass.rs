@@ -1,12 +1,10 @@
 //! Starts, fills and ends the [sorted pass](crate::sorting) of a feed.
 
-use super::{ActiveLog, Feed, ReadOutcome, Reader};
+use super::{ActiveLog, Feed, Reader};
 use crate::adapters::positions::SortProgress;
-use crate::sorting::{self, FileOrder, PlannedReader, SortedPass, UnpackedInput};
+use crate::sorting::{FileOrder, PlannedReader, SortedPass, UnpackedInput};
 use crate::{Error, SAVE_INTERVAL, ShipperContext};
-use datapath::protocol::message::DecoderStart;
 use datapath::sender::IngestClient;
-use host::{END_BYTES, Fingerprint};
 
 const ORDER_CHANGED: &str = "the records sort differently than when they were last sent, because \
     the file, the parsers, the options or the release have changed; analyzing them again, so \
@@ -18,7 +16,6 @@ impl Feed {
     pub async fn sort(
         &mut self,
         ctx: &mut ShipperContext,
-        client: &mut IngestClient<'_>,
         limit: usize,
         on_progress: &mut impl FnMut(u64),
     ) -> Result<usize, Error> {
@@ -35,16 +32,16 @@ impl Feed {
         }
 
         let opened = PlannedReader::open(file, position, limit, &ctx.text_budget).await?;
-        let Some(mut reader) = opened else { return Ok(0) };
+        let Some(reader) = opened else { return Ok(0) };
         // The order may depend on the packing, and the ledger already covers the complete pass.
         if is_analyzed && reader.has_new_packing() {
             current.log.sorted_until = position.sorted_until;
             return Ok(0);
         }
 
-        let probed = sorting::probe(&mut reader, client, &mut current.log).await?;
         let options = position.options(&ctx.config.options, false);
-        match FileOrder::decide(reader, position, &options, probed, &mut current.log).await? {
+        let parsed = &mut current.log.parsed_locally;
+        match FileOrder::decide(reader, position, &options, parsed).await? {
             FileOrder::InOrder { buffered_bytes, unpacked } => {
                 if earlier.is_some() && !is_analyzed {
                     self.warn_of_changed_order(ctx);
@@ -53,14 +50,15 @@ impl Feed {
                 Ok(buffered_bytes)
             }
             FileOrder::Unsorted(pass) => {
+                let buffered_bytes = pass.buffered_bytes();
                 if earlier.is_some_and(|plan| plan != pass.plan()) {
                     self.warn_of_changed_order(ctx);
                 }
                 self.sorting = Some(pass);
-                if let Err(error) = self.fill_sorted(ctx, client, on_progress).await {
+                if let Err(error) = self.fill_sorted(ctx, on_progress).await {
                     self.fail(ctx, error).await?;
                 }
-                Ok(self.sorting.as_deref().map_or(0, SortedPass::first_buffered_bytes))
+                Ok(buffered_bytes)
             }
         }
     }
@@ -74,7 +72,6 @@ impl Feed {
     pub(super) async fn fill_sorted(
         &mut self,
         ctx: &mut ShipperContext,
-        client: &mut IngestClient<'_>,
         on_progress: &mut impl FnMut(u64),
     ) -> Result<(), Error> {
         let progress_before = self.progress();
@@ -82,16 +79,8 @@ impl Feed {
         while let (Some(pass), Some(current)) = (&mut self.sorting, &mut self.current)
             && pass.wants_more()
         {
-            // A node also refuses a sort when new parsers may mask fields.
-            if pass.has_lost_node()
-                && !client.is_preparing_paused()
-                && let Ok(parsers) = ctx.cluster.parsers().await
-            {
-                pass.options.parsers = parsers;
-            }
-
             let plan = pass.plan();
-            pass.advance(client, &mut current.log).await?;
+            pass.advance(&mut current.log.parsed_locally).await?;
             if pass.plan() != plan {
                 self.warn_of_changed_order(ctx);
             }
@@ -100,7 +89,6 @@ impl Feed {
                 reported_at = ctx.now();
                 self.save_position(ctx)?;
                 on_progress(self.progress().saturating_sub(progress_before));
-                client.keep_alive().await;
             }
         }
 
@@ -126,20 +114,15 @@ impl Feed {
         let range = pass.range();
         client.mark_analyzed(range.clone()).await?;
 
-        let stored = pass.progress.stored.clone();
         let unpacked = pass.take_unpacked();
         self.reuse(unpacked);
-        // Records that an earlier pass has stored beyond this one still need their analysis.
-        if (range.start + 1..=range.end).contains(&stored.offset()) {
-            self.skip(client, range.start, stored).await?;
-        }
 
         if let (Some(pass), Some(current)) = (self.sorting.take(), &mut self.current) {
             self.outcome.retries += pass.buffer.sent.retries;
             current.log.sent.analyzed_by = pass.buffer.sent.analyzed_by;
             current.log.sorted_until = range.end;
             current.position.sorted_until = range.end;
-            // `--again` stores the records again, but must find the same order.
+            // `--again` reads the file again, but must find the same order.
             current.position.sort_progress =
                 SortProgress { order: pass.progress.order, ..SortProgress::default() };
         }
@@ -154,34 +137,5 @@ impl Feed {
             *source = unpacked.rest;
             self.retained = Some(unpacked.text);
         }
-    }
-
-    /// Moves the input and its log from the offset `from` to the position `to`.
-    async fn skip(
-        &mut self,
-        client: &mut IngestClient<'_>,
-        from: u64,
-        to: DecoderStart,
-    ) -> Result<(), Error> {
-        let mut read_until = from;
-        let mut last_bytes = Vec::new();
-        while read_until < to.offset() {
-            let Some((outcome, reader)) = self.read().await? else { continue };
-            self.reader = Some(reader);
-            let ReadOutcome::Bytes(bytes) = outcome else { return Err(Error::Rotated) };
-
-            last_bytes.drain(..last_bytes.len().saturating_sub(END_BYTES));
-            last_bytes.extend_from_slice(&bytes);
-            read_until += bytes.len() as u64;
-            client.keep_alive().await;
-        }
-
-        let surplus = (read_until - to.offset()) as usize;
-        let (skipped, rest) = last_bytes.split_at(last_bytes.len() - surplus);
-        if let Some(current) = &mut self.current {
-            current.log.skip_to(to, Fingerprint::from_tail(skipped));
-            current.log.push(rest);
-        }
-        Ok(())
     }
 }

@@ -1,4 +1,4 @@
-//! Reads the bytes that the plan of a sorted pass covers, for a node's sorter or the sender's own.
+//! Reads the bytes that the plan of a sorted pass covers.
 
 use crate::adapters::positions::{LogPosition, PinnedPath, ReadEnd, SortPlan, is_growing};
 use crate::retained_text::{RetainedText, TextBudget};

@@ -11,8 +11,7 @@ async fn probe(file: &PinnedPath, position: &LogPosition) -> Result<FileOrder, E
     let options = DecoderOptions::default();
     let budget = TextBudget::default();
     let reader = PlannedReader::open(file, position, 1 << 20, &budget).await?;
-    let mut log = LogBuffer::new("log".into(), &options, sender::SendProgress::default());
-    FileOrder::decide(reader.unwrap(), position, &options, ProbeOutcome::Unknown, &mut log).await
+    FileOrder::decide(reader.unwrap(), position, &options, &mut 0).await
 }
 
 /// Returns the text that the second pass gets for a compressed log, without its last `cut`

@@ -58,13 +58,6 @@ impl BatchSorter {
         self.order.buffered_bytes()
     }
 
-    /// Returns the size of everything that the sorter holds.
-    pub fn size(&self) -> usize {
-        let Some(reversal) = &self.reversal else { return self.buffered_bytes() };
-        let current = reversal.current.as_ref().map_or(0, |part| part.order.buffered_bytes());
-        self.buffered_bytes() + reversal.parts.size + current
-    }
-
     /// Returns whether the file was found to be out of order. The first sorted batch settles that.
     pub fn is_reordering(&self) -> bool {
         self.is_reversing

@@ -28,8 +28,6 @@ struct Part {
 #[derive(Default)]
 pub struct Parts {
     parts: Vec<Part>,
-    /// The estimated memory of all parts that were added.
-    pub size: usize,
 }
 
 impl Parts {
@@ -42,12 +40,7 @@ impl Parts {
                 part.start_time = part.start_time.into_iter().chain(start_time).min();
                 part.end = end;
             }
-            last => {
-                // Parts share the header of their table, but a new one may be as long as a part.
-                let has_new_header = last.is_some_and(|last| !last.start.has_same_headers(&start));
-                self.size += if has_new_header { PART_BYTES as usize } else { size_of::<Part>() };
-                self.parts.push(Part { start_time, start, end });
-            }
+            _ => self.parts.push(Part { start_time, start, end }),
         }
     }
 

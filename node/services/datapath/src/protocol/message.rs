@@ -5,18 +5,10 @@
 
 mod copies;
 pub(crate) mod events;
-mod previews;
-mod sorts;
 mod stream_options;
 
 pub use crate::protocol::split::OwnerBatch;
 pub use copies::{CopiedBatch, CopiedLog, PassedLog};
-pub use previews::{
-    BatchOutline, MixedSection, PreviewChunk, PreviewOutline, PreviewPosition, SectionForm,
-};
-pub use sorts::{
-    HeldOutline, SortInput, SortNeed, SortReport, SortRequest, SortStart, SortedOutline,
-};
 pub use stream_options::StreamOptions;
 
 use crate::limits::{MAX_PART_EVENTS, MAX_QUARANTINE_SAMPLES};
@@ -37,7 +29,7 @@ use pipeline::explanation::ExplainedVerdict;
 use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use store::{EntityState, HitList, LedgerEntry};
 
 /// The start of the reason for a [`DataResponse::Retry`] that a quota has caused. A sender keeps
@@ -260,17 +252,12 @@ pub enum DataRequest {
     OpenStream(StreamStart),
     /// Adds the payload to an open stream.
     ContinueStream(StreamChunk),
-    /// Decodes the payload and holds its events for a later append. Nodes of 0.2.0 reject it.
-    Preview(PreviewChunk),
-    /// Like [`Self::SortedAppend`], but sections may be previewed. Nodes of 0.2.0 reject it.
-    MixedAppend {
-        durability: Durability,
-        pieces: Vec<MixedSection>,
-    },
-    /// Advances the sort of a previewed file.
-    Sort(SortRequest),
-    /// Postpones the expiry of the sender's previews and sorts with these IDs.
-    KeepAlive(BTreeSet<u64>),
+    /// The next four requests of a sender of 0.3.0 asked a node to decode or sort a log ahead of
+    /// its appends. They are refused, so that sender does this work itself.
+    Preview,
+    MixedAppend,
+    Sort,
+    KeepAlive,
     /// Like [`Self::Filings`], with their observations. Nodes up to 0.3.0 reject it.
     FullFilings {
         after: Option<FindingId>,
@@ -291,9 +278,6 @@ impl DataRequest {
             }
             Self::SortedAppend { pieces, .. } => {
                 pieces.iter_mut().map(|(section, _)| &mut section.options).collect()
-            }
-            Self::MixedAppend { pieces, .. } => {
-                pieces.iter_mut().map(|piece| &mut piece.section.options).collect()
             }
             _ => Vec::new(),
         }
@@ -525,10 +509,6 @@ pub enum DataResponse {
     /// The ID of the new stream.
     StreamOpened(u64),
     Streamed(StreamProgress),
-    Previewed(PreviewOutline),
-    Sorted(Box<SortReport>),
-    /// The IDs that the node still has.
-    KeptAlive(BTreeSet<u64>),
     /// Like [`Self::Analyzed`], with the matches for the parent site.
     Passed(Vec<PassedLog>),
 }

@@ -4,14 +4,14 @@
 //! therefore form a source of their own, whose offsets have the batch number in their high bits.
 //! Afterwards the sender marks the log's own range as analyzed.
 //!
-//! Records are counted and archived in the log's own order. A node that sorts the log does so as it
-//! decodes them. A sender that has to sort sends the log again for this, and nothing is analyzed.
+//! Records are counted and archived in the log's own order. The sender sends the log again for
+//! this, and nothing is analyzed.
 
 use crate::limits::MAX_SOURCE_NAME_BYTES;
 use crate::protocol::message::{self, OwnerBatch};
 use crate::protocol::split::{Route, split};
 use archive::PositionedBatch;
-use domain::{Event, EventBatch};
+use domain::{Event, EventBatch, Timestamp};
 
 /// A control character, which separates the log's name from the stream's suffix.
 const SEPARATOR: &str = "\u{1f}sorted:";
@@ -19,6 +19,31 @@ const SEPARATOR: &str = "\u{1f}sorted:";
 /// The bits that retain an event's offset in its log, enough for a terabyte.
 const OFFSET_BITS: u32 = 40;
 const OFFSET_MASK: u64 = (1 << OFFSET_BITS) - 1;
+
+/// The facts that a sender needs about a sorted batch, once its events are encoded.
+#[derive(Clone, Copy, Debug)]
+pub struct SortedOutline {
+    pub events: usize,
+    pub weight: usize,
+    pub start_time: Option<Timestamp>,
+    pub latest: Option<Timestamp>,
+    /// A hash of the records' offsets in the file.
+    pub digest: [u8; blake3::OUT_LEN],
+}
+
+impl SortedOutline {
+    pub fn new(batch: &EventBatch) -> Self {
+        let offsets: Vec<_> =
+            batch.events.iter().map(|event| event.position.offset.to_le_bytes()).collect();
+        Self {
+            events: batch.events.len(),
+            weight: batch.events.iter().map(parsers::weight).sum(),
+            start_time: batch.merge_time(),
+            latest: batch.latest(),
+            digest: blake3::hash(offsets.as_flattened()).into(),
+        }
+    }
+}
 
 /// Returns the name of a stream, unless it would be too long. `plan` identifies how the log is
 /// sorted. Equal plans must yield the same batches, because a stream that is sent again is
@@ -46,7 +71,7 @@ pub(crate) fn count_unit(source: &str) -> u64 {
 }
 
 /// Gives a batch the offsets of the one with this number in a stream.
-pub(crate) fn position(mut batch: EventBatch, number: u64) -> PositionedBatch {
+fn position(mut batch: EventBatch, number: u64) -> PositionedBatch {
     let start = number << OFFSET_BITS;
     batch.end_offset = start + OFFSET_MASK + 1;
     for event in &mut batch.events {

@@ -1,8 +1,8 @@
 //! Ingests the bytes of a source: decodes them, forwards the events to the owner of their site, and
 //! acknowledges once all have verdicts.
 //!
-//! Responses carry the source position, so a sender can continue at any node. Only `streams` and
-//! `previews` keep state between requests, and losing it costs nothing but time.
+//! Responses carry the source position, so a sender can continue at any node. Only `streams` keep
+//! state between requests, and losing it costs nothing but time.
 //!
 //! An *append* is a request with the next bytes of a source. Its *durability* says on how many
 //! nodes the verdicts must be stored before the acknowledgement. A *portion* is the events of one
@@ -16,11 +16,9 @@ mod by_entity;
 mod by_site;
 mod copies;
 mod multi_source;
-mod previews;
 mod streams;
 
 pub use copies::DeliveredNews;
-pub use previews::Previews;
 
 use crate::limits::{
     APPEND_TIMEOUT, MAX_APPEND_BYTES, MAX_APPEND_WEIGHT, MAX_PARTS_IN_FLIGHT, MAX_RECORD_BYTES,
@@ -47,7 +45,6 @@ use cluster::transport::Transport;
 use domain::{Text, lock};
 use parsers::{Checkpoint, Decoder, DecoderOptions, RecordNotes};
 use pipeline::parallel_decoding;
-use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
 use rules::RuleSet;
 use std::collections::{BTreeMap, BTreeSet};
@@ -71,7 +68,6 @@ pub struct Ingest {
     pub failed_over_at: Mutex<BTreeMap<u32, Duration>>,
     pub quota: Mutex<IngestQuota>,
     pub streams: streams::Streams,
-    pub previews: Previews,
     pub delivered_news: Mutex<DeliveredNews>,
     pub losses: Losses,
 }
@@ -103,8 +99,6 @@ struct Decoded {
     /// The decoder's rejections, which may reach beyond the last batch.
     rejections: Vec<parsers::Rejection>,
     notes: RecordNotes,
-    /// The quarantine samples of a preview, whose records `decoder` has not seen.
-    previewed_samples: Vec<QuarantineSample>,
 }
 
 impl Decoded {
@@ -140,23 +134,11 @@ impl Decoded {
         parallel_decoding::log(source, &decoder);
         let rejections = decoder.take_rejections();
         let notes = decoder.take_notes();
-        Self { decoder, batches, weight, rejections, notes, previewed_samples: Vec::new() }
+        Self { decoder, batches, weight, rejections, notes }
     }
 
     fn received<'a>(&'a self, source: &'a str) -> Received<'a> {
         Received { source, batches: &self.batches, notes: &self.notes }
-    }
-
-    /// Returns no records, at the position of `decoder`.
-    fn empty(decoder: Decoder) -> Self {
-        Self {
-            decoder,
-            batches: Vec::new(),
-            weight: 0,
-            rejections: Vec::new(),
-            notes: RecordNotes::default(),
-            previewed_samples: Vec::new(),
-        }
     }
 
     /// Returns a section of a [sorted](crate::protocol::sorted) stream, whose position is the sum
@@ -164,13 +146,13 @@ impl Decoded {
     fn sorted(section: &SourceSection, batches: Vec<PositionedBatch>) -> Self {
         let mut next = decoder(&section.options, section.at.as_deref()).checkpoint().clone();
         next.offset = next.offset.saturating_add(section.length.into());
-        Self { batches, ..Self::empty(decoder(&section.options, Some(&next))) }
-    }
-
-    fn outcome(&self, analyzed_by: AnalyzedBy) -> AppendOutcome {
-        let mut outcome = acknowledged(&self.decoder, analyzed_by);
-        outcome.quarantined.extend_from_slice(&self.previewed_samples);
-        outcome
+        Self {
+            decoder: decoder(&section.options, Some(&next)),
+            batches,
+            weight: 0,
+            rejections: Vec::new(),
+            notes: RecordNotes::default(),
+        }
     }
 
     /// Counts the records of the batches. Rejections after the last batch are left out, because the
@@ -271,7 +253,7 @@ impl Ingest {
         };
 
         self.count(sender, &source, site.as_ref(), &decoded);
-        let mut appended = decoded.outcome(analyzed_by);
+        let mut appended = acknowledged(&decoded.decoder, analyzed_by);
         // Without a reason, the sender would treat a source's final bytes as acknowledged.
         if decoded.weight >= MAX_APPEND_WEIGHT {
             appended.retry_reason =

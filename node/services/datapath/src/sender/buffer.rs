@@ -1,14 +1,13 @@
 //! Buffers the records of a log that are read but not yet acknowledged.
 //!
 //! Each request holds whole records up to a given time, all with the same [`TimeSettings`]. To find
-//! these times and boundaries, the log is `previewed` by a node or, failing that, decoded here. A
-//! log that needs no merging can stay `undecoded` instead.
+//! these times and boundaries, the log is decoded here. A log that needs no merging can stay
+//! `undecoded` instead.
 //!
 //! The buffer starts at the acknowledged position, `sent`. To *quarantine* a record is to count it
 //! as unreadable and keep an excerpt. A log that is out of order is analyzed as a *sorted stream*,
-//! which has its own buffer. Records that no node has counted and archived by then are *repeated*.
+//! which has its own buffer. Its records are then *repeated*, to be counted and archived.
 
-mod previewed;
 mod resumption;
 mod sorted;
 mod undecoded;
@@ -21,9 +20,7 @@ use host::{END_BYTES, Fingerprint, read};
 use parsers::{Checkpoint, ClockState, Decoder, DecoderOptions, TimeSettings};
 use pipeline::reader::QuarantineSample;
 use pipeline::recognition::UntypedCounts;
-use previewed::PreviewState;
 use resumption::StreamBackoff;
-use sorted::SortedState;
 use std::collections::{BTreeMap, VecDeque};
 use undecoded::{Backlog, StreamState};
 
@@ -76,7 +73,7 @@ impl SendProgress {
 pub(super) struct BatchEnd {
     pub offset: u64,
     pub events: usize,
-    /// The [weight](parsers::weight()) of the events, or 0 for a raw batch decoded here.
+    /// The [weight](parsers::weight()) of the events, or 0 for a raw batch.
     pub weight: usize,
     /// The batch's start time and greatest event time. Both are `None` if it has no events.
     pub start_time: Option<Timestamp>,
@@ -112,17 +109,11 @@ pub struct LogBuffer {
     /// Whether the current record is too long for any request.
     skipping: bool,
     pub(super) ended: bool,
-    /// Present if this is a [sorted](crate::protocol::sorted) stream and not a log.
-    sorted: Option<SortedState>,
+    /// The number of batches so far, if this is a [sorted](crate::protocol::sorted) stream.
+    sorted_batches: Option<u64>,
     /// Present while decoding is left to the node. All bytes are then in `backlog`.
     stream: Option<StreamState>,
     backoff: StreamBackoff,
-    /// Whether the last stream ended before a node had opened it.
-    was_stream_refused: bool,
-    /// Present while a node finds `ends` in place of `lookahead`.
-    preview: Option<PreviewState>,
-    /// `None` if previews are not allowed.
-    preview_backoff: Option<StreamBackoff>,
     /// Whether the log is a finished file, whose bytes pass through `backlog`.
     reads_ahead: bool,
     backlog: Backlog,
@@ -146,12 +137,9 @@ impl LogBuffer {
             ends: VecDeque::new(),
             skipping: false,
             ended: false,
-            sorted: None,
+            sorted_batches: None,
             stream: None,
             backoff: StreamBackoff::default(),
-            was_stream_refused: false,
-            preview: None,
-            preview_backoff: None,
             reads_ahead: false,
             backlog: Backlog::default(),
         }
@@ -172,30 +160,17 @@ impl LogBuffer {
     }
 
     fn uses_backlog(&self) -> bool {
-        self.reads_ahead
-            || self.preview.is_some()
-            || !self.backlog.bytes.is_empty()
-            || self.backlog.end.is_some()
-    }
-
-    /// Returns the offset after the last known batch.
-    fn decoded_until(&self) -> u64 {
-        self.ends.back().map_or_else(|| self.sent.offset(), |end| end.offset)
+        self.reads_ahead || !self.backlog.bytes.is_empty() || self.backlog.end.is_some()
     }
 
     /// Returns whether more should be decoded, given that the first `in_flight` bytes will leave.
     fn has_room(&self, in_flight: usize) -> bool {
-        self.ends.is_empty() || self.pending_len() < CHUNK_BYTES + in_flight
-    }
-
-    /// Returns the length of the unacknowledged records, also of those that only a node holds.
-    fn pending_len(&self) -> usize {
-        self.buffer.len().max(self.decoded_until().saturating_sub(self.sent.offset()) as usize)
+        self.ends.is_empty() || self.buffer.len() < CHUNK_BYTES + in_flight
     }
 
     /// Returns whether there is anything to send.
     pub fn is_ready(&self) -> bool {
-        self.is_undecoded() || !self.ends.is_empty() || self.awaits_preview()
+        self.is_undecoded() || !self.ends.is_empty()
     }
 
     /// Returns whether the log has ended and all complete records are acknowledged.
@@ -244,9 +219,6 @@ impl LogBuffer {
 
     /// Appends bytes. Call it with one chunk each time the buffer [wants more](Self::wants_more).
     pub fn push(&mut self, bytes: &[u8]) {
-        if let Some(preview) = &mut self.preview {
-            preview.is_idle = false;
-        }
         if self.uses_backlog() {
             self.backlog.bytes.extend(bytes);
             self.decode_backlog();
@@ -280,11 +252,8 @@ impl LogBuffer {
 
     /// Makes all complete records available for sending, even if their batch is not full.
     pub fn flush(&mut self) {
-        if let Some(preview) = &mut self.preview {
-            preview.is_idle = true;
-        }
         // While a node decodes, the unfinished batch here refers to bytes that are gone.
-        if self.decodes_here() {
+        if !self.is_undecoded() {
             self.decode_ahead(true);
         }
     }
@@ -399,18 +368,15 @@ impl LogBuffer {
 
     /// Applies a response and returns whether the position advanced.
     pub fn acknowledge(&mut self, appended: AppendOutcome) -> bool {
-        let pending = self.pending_len();
-        let advanced = self.sent.advance(appended).min(pending);
+        let advanced = self.sent.advance(appended).min(self.buffer.len());
         let offset = self.sent.offset();
         if advanced > 0 {
-            let buffered = advanced.min(self.buffer.len());
-            self.sent.tail = Fingerprint::from_tail(&self.buffer[..buffered]);
-            self.buffer.drain(..buffered);
+            self.sent.tail = Fingerprint::from_tail(&self.buffer[..advanced]);
+            self.buffer.drain(..advanced);
             while let Some(end) = self.ends.pop_front_if(|end| end.offset <= offset) {
                 self.kinds.add(end.kinds);
                 self.sent.clock = end.clock;
             }
-            self.start_planned_stream();
             self.decode_backlog();
         }
         advanced > 0

@@ -5,9 +5,7 @@
 
 use super::LogBuffer;
 use crate::limits::{MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS, MAX_SOURCES_PER_REQUEST, PART_BYTES};
-use crate::protocol::message::{
-    DataRequest, Durability, MixedSection, SectionForm, SourceSection, encode,
-};
+use crate::protocol::message::{DataRequest, Durability, SourceSection, encode};
 use domain::Timestamp;
 use domain::limits::LATE_SECONDS;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,21 +25,15 @@ pub fn request(
         let at = log.position();
         let section =
             SourceSection { source, options: log.options(now), at, length: length as u32 };
-        let form = log.form();
-        pieces.push(MixedSection { section, form });
-        if form.holder().is_none() {
-            bytes.extend_from_slice(log.next_bytes(length)?);
-        }
+        pieces.push((section, log.is_sorted()));
+        bytes.extend_from_slice(log.next_bytes(length)?);
     }
 
     // The oldest request that can express the sections is the one that most nodes accept.
-    let request = if pieces.iter().any(|piece| piece.form.holder().is_some()) {
-        DataRequest::MixedAppend { durability, pieces }
-    } else if pieces.iter().any(|piece| piece.form == SectionForm::Sorted) {
-        let mark = |piece: MixedSection| (piece.section, piece.form == SectionForm::Sorted);
-        DataRequest::SortedAppend { durability, pieces: pieces.into_iter().map(mark).collect() }
+    let request = if pieces.iter().any(|(_, is_sorted)| *is_sorted) {
+        DataRequest::SortedAppend { durability, pieces }
     } else {
-        let pieces = pieces.into_iter().map(|piece| piece.section).collect();
+        let pieces = pieces.into_iter().map(|(section, _)| section).collect();
         DataRequest::MultiAppend { durability, pieces }
     };
     encode(&request, &bytes).ok()

@@ -37,7 +37,7 @@ impl IngestClient<'_> {
         let others = (0..logs.len()).filter(|index| *index != first);
         let until = others.filter_map(|index| logs[index].next_time()).min();
         if logs[first].can_resume_stream(until) {
-            logs[first].plan_stream(until);
+            logs[first].resume_stream(until);
         }
     }
 

@@ -212,7 +212,6 @@ async fn stream_continues_at_the_next_owner_after_a_crash() {
     let transport = operator(&cluster, "me");
     let text = long_lines("Jan 10 10:00:00", 12_000);
     let mut sender = Sender::new(&transport, &["1", "2", "3"], text.as_bytes());
-    sender.log.allow_previews();
 
     sender.send_until(|log| log.sent.offset() > 0).await;
     let before_crash = sender.streamed;
@@ -332,34 +331,16 @@ async fn tenant_streams_unless_its_quota_is_low() {
     }
 }
 
-pub async fn call_once(
-    transport: &Transport,
-    node: u64,
-    request: &DataRequest,
-    bytes: &[u8],
-) -> DataResponse {
-    let body = message::encode(request, bytes).unwrap();
-    lane::call_encoded(transport, &node.to_string(), node, body, HANG_TIMEOUT).await.unwrap()
-}
-
+/// Sends a request to node 1, and repeats it while the node is starting.
 pub async fn call(transport: &Transport, request: &DataRequest, bytes: &[u8]) -> DataResponse {
-    call_node(transport, 1, request, bytes).await
-}
-
-/// Sends a request, and repeats it while the node is starting.
-pub async fn call_node(
-    transport: &Transport,
-    node: u64,
-    request: &DataRequest,
-    bytes: &[u8],
-) -> DataResponse {
     for () in attempts() {
-        match call_once(transport, node, request, bytes).await {
+        let body = message::encode(request, bytes).unwrap();
+        match lane::call_encoded(transport, "1", 1, body, HANG_TIMEOUT).await.unwrap() {
             DataResponse::Retry(_) => tokio::time::sleep(limits::RETRY_DELAY).await,
             response => return response,
         }
     }
-    panic!("node {node} did not start")
+    panic!("the node did not start")
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -8,14 +8,11 @@
 //! estimated size after decoding.
 
 use super::by_site::SourceRange;
-use super::previews::Previews;
-use super::{Decoded, Ingest, check_names, ingest_span};
+use super::{Decoded, Ingest, acknowledged, check_names, ingest_span};
 use crate::limits::MAX_SOURCES_PER_REQUEST;
 use crate::limits::{APPEND_TIMEOUT, MAX_MESSAGE_BYTES, MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS};
-use crate::protocol::message::{
-    self, DataResponse, Durability, MixedSection, SectionForm, SiteChoice,
-};
-use crate::protocol::sorted::{is_sorted_stream, log_name};
+use crate::protocol::message::{self, DataResponse, Durability, SiteChoice, SourceSection};
+use crate::protocol::sorted::is_sorted_stream;
 use crate::protocol::split::PartSize;
 use archive::PositionedBatch;
 use domain::Text;
@@ -49,17 +46,18 @@ impl Ingest {
         Ok(())
     }
 
-    /// Decodes the records of all sources and has their events analyzed.
+    /// Decodes the records of all sources and has their events analyzed. A section marked `true`
+    /// holds sorted events instead.
     pub async fn append_many(
         self: &Arc<Self>,
         sender: &str,
         site: Option<SiteChoice>,
         durability: Durability,
-        pieces: Vec<MixedSection>,
+        pieces: Vec<(SourceSection, bool)>,
         bytes: &[u8],
     ) -> DataResponse {
         let parsers = self.rules.current().parsers().clone();
-        let sections = match decode_all(&self.previews, sender, pieces, bytes, &parsers).await {
+        let sections = match decode_all(pieces, bytes, &parsers).await {
             Ok(sections) => sections,
             Err(reason) => return DataResponse::Refused(reason),
         };
@@ -92,7 +90,7 @@ impl Ingest {
             if !is_sorted_stream(source) {
                 self.count(sender, source, site.as_ref(), decoded);
             }
-            outcomes.push(decoded.outcome(analyzed_by));
+            outcomes.push(acknowledged(&decoded.decoder, analyzed_by));
         }
         DataResponse::MultiAppend(outcomes)
     }
@@ -130,61 +128,37 @@ fn take_earliest<'a>(streams: &mut [SourceRange<'a>]) -> Vec<SourceRange<'a>> {
 
 /// Decodes each source. Fails unless all events would fit into a single message to one owner.
 async fn decode_all(
-    previews: &Previews,
-    sender: &str,
-    pieces: Vec<MixedSection>,
+    pieces: Vec<(SourceSection, bool)>,
     mut bytes: &[u8],
     parsers: &parsers::Parsers,
 ) -> Result<Vec<(Text, Decoded)>, String> {
-    check_names(pieces.iter().map(|piece| &piece.section.source))?;
+    check_names(pieces.iter().map(|(section, _)| &section.source))?;
     let too_large = || "request too large: send each source separately".to_owned();
     // A lone sorted section is exempt, because its batch cannot be divided.
-    let is_exempt = matches!(
-        pieces[..],
-        [MixedSection { form: SectionForm::Sorted | SectionForm::SortedByNode(_), .. }]
-    );
-    let declared: usize = pieces.iter().map(|piece| piece.section.length as usize).sum();
-    if declared.max(bytes.len()) > MAX_MESSAGE_BYTES && !is_exempt {
+    let is_exempt = matches!(pieces[..], [(_, true)]);
+    if bytes.len() > MAX_MESSAGE_BYTES && !is_exempt {
         return Err(too_large());
     }
 
     let mut sections = Vec::new();
     let mut events = 0;
     let mut weight = 0;
-    for MixedSection { section, form } in pieces {
-        let at = section.at.as_deref();
-        let mut payload =
-            || bytes.split_off(..section.length as usize).ok_or("payload is shorter than declared");
-        let decoded = match form {
-            SectionForm::Raw => {
-                previews.discard(sender, &section.source);
-                let options = DecoderOptions { parsers: parsers.clone(), ..section.options };
-                // A section holds only complete records, so it is decoded as its source's end.
-                Decoded::decode(&section.source, options, at, payload()?, true).await
-            }
-            SectionForm::Sorted => {
-                previews.discard(sender, log_name(&section.source));
-                // These events arrived in the encoding for the owner, so they need no weight.
-                Decoded::sorted(&section, read_sorted(payload()?)?)
-            }
-            SectionForm::SortedByNode(id) => {
-                let batches = previews.copy_sorted(sender, id, &section, parsers);
-                let batches = batches.ok_or("the sort has ended")?;
-                let held = batches.iter().flat_map(|positioned| &positioned.batch.events);
-                Decoded {
-                    weight: held.map(parsers::weight).sum(),
-                    ..Decoded::sorted(&section, batches)
-                }
-            }
-            SectionForm::Previewed(id) => {
-                previews.take(sender, id, &section, parsers).ok_or("the preview has ended")?
-            }
+    for (section, is_sorted) in pieces {
+        let payload =
+            bytes.split_off(..section.length as usize).ok_or("payload is shorter than declared")?;
+        let decoded = if is_sorted {
+            // These events arrived in the encoding for the owner, so they need no weight.
+            Decoded::sorted(&section, read_sorted(payload)?)
+        } else {
+            let options = DecoderOptions { parsers: parsers.clone(), ..section.options };
+            // A section holds only complete records, so it is decoded as its source's end.
+            Decoded::decode(&section.source, options, section.at.as_deref(), payload, true).await
         };
 
         events +=
             decoded.batches.iter().map(|positioned| positioned.batch.events.len()).sum::<usize>();
         weight += decoded.weight;
-        if events > MAX_PART_EVENTS || (weight > MAX_MESSAGE_WEIGHT && !is_exempt) {
+        if events > MAX_PART_EVENTS || weight > MAX_MESSAGE_WEIGHT {
             return Err(too_large());
         }
         sections.push((section.source, decoded));

@@ -132,7 +132,6 @@ impl Ingest {
             return DataResponse::Refused("this node has too many streams".into());
         };
 
-        self.previews.discard(&sender, &source);
         let stream = Stream {
             destination: Arc::new(Destination { sender, source, site, target }),
             decoder: StreamDecoder::new(options, &from, until),

@@ -13,7 +13,7 @@ const WORTHWHILE_BYTES: u64 = 2 * STREAM_PART_BYTES;
 /// The most bytes between two attempts, which then add about one percent to the decoding.
 const MAX_PAUSE_BYTES: u64 = 256 << 20;
 
-/// The pause between streams or previews, which doubles with each one that was not worthwhile.
+/// The pause between streams, which doubles with each one that was not worthwhile.
 #[derive(Default)]
 pub(super) struct StreamBackoff {
     pause_bytes: u64,
@@ -22,10 +22,6 @@ pub(super) struct StreamBackoff {
 }
 
 impl StreamBackoff {
-    pub const fn is_over(&self, offset: u64) -> bool {
-        offset >= self.resume_at
-    }
-
     /// Notes the end of a stream, whose node had received `unacknowledged` further bytes.
     pub fn record(&mut self, acknowledged: Range<u64>, unacknowledged: u64) {
         if acknowledged.end >= acknowledged.start + WORTHWHILE_BYTES {
@@ -36,44 +32,14 @@ impl StreamBackoff {
     }
 }
 
-/// A stream that starts once the events of the log's preview are acknowledged.
-pub(super) struct PlannedStream {
-    until: Option<Timestamp>,
-}
-
 impl LogBuffer {
-    /// Starts a stream up to the time `until`, as soon as that wastes no previewed events.
-    pub(crate) fn plan_stream(&mut self, until: Option<Timestamp>) {
-        match &mut self.preview {
-            Some(preview) => preview.successor = Some(PlannedStream { until }),
-            None => self.resume_stream(until),
-        }
-    }
-
-    pub(super) fn start_planned_stream(&mut self) {
-        if self.ends.is_empty()
-            && let Some(planned) =
-                self.preview.as_mut().and_then(|preview| preview.successor.take())
-        {
-            self.resume_stream(planned.until);
-        }
-    }
-
     /// Returns whether the records up to the time `until` should be streamed.
     pub(crate) fn can_resume_stream(&self, until: Option<Timestamp>) -> bool {
-        let keeps_preview = self
-            .preview
-            .as_ref()
-            .is_some_and(|preview| self.was_stream_refused || !preview.probed.is_empty());
         self.reads_ahead
-            && !keeps_preview
-            && self.backoff.is_over(self.sent.offset())
+            && self.sent.offset() >= self.backoff.resume_at
             && until.is_none_or(|until| self.has_enough_before(until))
-            && self.has_more_to_read()
-    }
-
-    pub(super) const fn has_more_to_read(&self) -> bool {
-        !self.ended && self.backlog.end.is_none()
+            && !self.ended
+            && self.backlog.end.is_none()
     }
 
     /// Estimates from the buffered chunk whether a stream up to the time `until` is worthwhile.

@@ -6,7 +6,7 @@
 
 use super::LogBuffer;
 use crate::limits::CHUNK_BYTES;
-use crate::protocol::message::{DecoderStart, LogEnd, StreamChunk, StreamProgress, StreamStart};
+use crate::protocol::message::{LogEnd, StreamChunk, StreamProgress, StreamStart};
 use domain::Timestamp;
 use host::{END_BYTES, Fingerprint, read};
 use std::collections::VecDeque;
@@ -20,7 +20,7 @@ pub(super) struct Backlog {
 }
 
 impl Backlog {
-    pub fn copy(&self, range: Range<usize>) -> Vec<u8> {
+    fn copy(&self, range: Range<usize>) -> Vec<u8> {
         let (front, back) = self.bytes.as_slices();
         let in_front = range.start.min(front.len())..range.end.min(front.len());
         let in_back = range.start - in_front.start..range.end - in_front.end;
@@ -28,7 +28,7 @@ impl Backlog {
     }
 
     /// Removes and returns up to `limit` bytes.
-    pub fn take(&mut self, limit: usize) -> Vec<u8> {
+    fn take(&mut self, limit: usize) -> Vec<u8> {
         let bytes = self.copy(0..limit.min(self.bytes.len()));
         self.bytes.drain(..bytes.len());
         bytes
@@ -56,19 +56,8 @@ impl LogBuffer {
         self.resume_stream(None);
     }
 
-    /// Moves a file past the records that a sort has stored. Call it before the first push.
-    pub fn skip_to(&mut self, position: DecoderStart, tail: Fingerprint) {
-        let Some(at) = position.at else { return };
-        self.sent.counts = at.counts;
-        self.sent.at = Some(*at);
-        self.sent.clock = position.clock;
-        self.sent.tail = tail;
-        self.resume_stream(None);
-    }
-
     /// Returns the buffered records to the backlog.
-    pub(super) fn return_to_backlog(&mut self) {
-        self.preview = None;
+    fn return_to_backlog(&mut self) {
         self.sent.at = self.position().map(|at| *at);
         self.ends.clear();
         let mut bytes = VecDeque::from(std::mem::take(&mut self.buffer));
@@ -89,9 +78,7 @@ impl LogBuffer {
     }
 
     pub(super) fn has_room_in_backlog(&self) -> bool {
-        let streamed = self.stream.as_ref().map(|stream| stream.received);
-        let previewed = self.preview.as_ref().map(|preview| preview.received);
-        let received = streamed.or(previewed).unwrap_or(0);
+        let received = self.stream.as_ref().map_or(0, |stream| stream.received);
         self.backlog.end.is_none() && self.backlog.bytes.len() - received < CHUNK_BYTES
     }
 
@@ -113,10 +100,6 @@ impl LogBuffer {
         self.stream.is_some()
     }
 
-    pub(super) const fn decodes_here(&self) -> bool {
-        self.stream.is_none() && self.preview.is_none()
-    }
-
     pub(crate) const fn set_stream_id(&mut self, id: u64) {
         if let Some(stream) = &mut self.stream {
             stream.id = Some(id);
@@ -128,7 +111,7 @@ impl LogBuffer {
         // A log that fits into one request gains nothing from a stream.
         let is_unopened = self.stream.as_ref().is_some_and(|stream| stream.id.is_none());
         if is_unopened && self.backlog.bytes.len() < CHUNK_BYTES {
-            self.switch_to_appends();
+            self.stop_streaming();
         }
         self.decode_backlog();
     }
@@ -178,18 +161,8 @@ impl LogBuffer {
     /// Ends a stream that cannot go on, and postpones the next until its obstacle has passed.
     pub(crate) fn fall_back(&mut self) {
         let Some(stream) = &self.stream else { return };
-        self.was_stream_refused = stream.id.is_none();
         self.backoff.record(stream.from..self.sent.offset(), stream.received as u64);
-        self.switch_to_appends();
-    }
-
-    /// Ends a stream, if there is one, and still leaves the decoding to the node where possible.
-    pub(crate) fn switch_to_appends(&mut self) {
-        if self.is_undecoded() && self.may_preview() && !self.backlog.bytes.is_empty() {
-            self.start_preview(VecDeque::new());
-        } else {
-            self.stop_streaming();
-        }
+        self.stop_streaming();
     }
 
     /// Decodes the log here from now on, starting at its acknowledged position.
@@ -211,7 +184,7 @@ impl LogBuffer {
         while self.can_decode_backlog(0) {
             self.decode_backlog_chunk();
         }
-        if self.decodes_here()
+        if !self.is_undecoded()
             && self.backlog.bytes.is_empty()
             && let Some(end) = self.backlog.end.take()
         {
@@ -221,7 +194,7 @@ impl LogBuffer {
 
     /// Returns whether the buffer wants bytes of the backlog, apart from `in_flight` of its own.
     pub(crate) fn can_decode_backlog(&self, in_flight: usize) -> bool {
-        self.decodes_here() && !self.backlog.bytes.is_empty() && self.has_room(in_flight)
+        !self.is_undecoded() && !self.backlog.bytes.is_empty() && self.has_room(in_flight)
     }
 
     pub(crate) fn decode_backlog_chunk(&mut self) {

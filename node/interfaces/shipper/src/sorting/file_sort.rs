@@ -1,4 +1,4 @@
-//! Parses and sorts a file in the sender, if no node does.
+//! Parses and sorts a file.
 
 use super::reader::{Chunk, PlannedReader};
 use crate::Error;
@@ -8,21 +8,16 @@ use domain::EventBatch;
 use parsers::{Decoder, DecoderOptions};
 use pipeline::inputs::{BatchSorter, SortStep};
 
-/// A decoder and a sorter that yield the same batches as those of a node.
-pub struct LocalSort {
+/// A decoder and a sorter that yield the same batches as those of `detect`.
+pub struct FileSort {
     pub decoder: Decoder,
     pub sorter: BatchSorter,
     has_ended: bool,
 }
 
-impl LocalSort {
+impl FileSort {
     /// Starts with the first bytes of `reader`, which are at the position `from`.
-    pub async fn start(
-        reader: &mut PlannedReader,
-        from: &DecoderStart,
-        options: &DecoderOptions,
-    ) -> Result<Box<Self>, Error> {
-        reader.rewind().await?;
+    pub fn new(reader: &PlannedReader, from: &DecoderStart, options: &DecoderOptions) -> Self {
         let max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
         let options = DecoderOptions { max_record_bytes, ..options.clone() };
         let decoder = from.decoder(options.clone());
@@ -31,7 +26,7 @@ impl LocalSort {
         if reader.can_reread() {
             sorter.allow_rereading(options, decoder.checkpoint().clone());
         }
-        Ok(Box::new(Self { decoder, sorter, has_ended: false }))
+        Self { decoder, sorter, has_ended: false }
     }
 
     /// Returns the next batch in time order, or `None` at the end. Adds the number of events that
