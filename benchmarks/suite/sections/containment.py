@@ -1,21 +1,18 @@
-"""Tabulates the time until nftables or a mock of AWS IAM refuses an attacker."""
+"""Tabulates the time until an attacker is refused, and the gain from selecting the playbook."""
 
 import os
 from collections.abc import Iterator
 
 from suite.cluster import run_scenario
 from suite.context import Context, SectionError, extract, require_programs
-from suite.page import Table, all_of
+from suite.page import Table, all_of, bold
 
 PLAYBOOKS = {"Break-in": "block address", "Stolen key": "deny in iam"}
+# In percentage points.
+SELECTOR_GOAL = 15
 
 
-def measure(context: Context) -> Iterator[Table]:
-    require_programs("ip", "nft", "aws", "moto_server")
-    if os.geteuid() != 0:
-        raise SectionError("its network namespace needs root")
-    output = run_scenario(context, "response_times", trials=context.rounds, selector_trials=0)
-
+def containment_table(output: str) -> Table:
     header = ["Attack", "Path", "Mean from the first event", "Maximum", "Verified runs"]
     table = Table("containment", header)
     for attack, playbook in PLAYBOOKS.items():
@@ -23,4 +20,26 @@ def measure(context: Context) -> Iterator[Table]:
             times = extract(rf"{playbook}, {path}: mean (\S+ s), maximum (\S+ s)", output)
             runs = extract(rf"{playbook}, {path}: (\d+) of (\d+) runs verified", output)
             table.add(attack, path.capitalize(), *times.groups(), all_of(*map(int, runs.groups())))
-    yield table
+    return table
+
+
+def selector_table(output: str) -> Table:
+    fixed = extract(r"fixed choice: (\d+ of \d+) runs verified", output)[1]
+    selected = extract(r"selector: (\d+ of \d+) runs verified", output)[1]
+    gain, margin = extract(r"the selector gains (\S+) ± (\S+) percentage points", output).groups()
+
+    table = Table("selector", ["Contained by the fixed choice", "By the selector", "Gain", "Goal"])
+    points = bold(f"{gain} ± {margin} points", when=int(gain) < SELECTOR_GOAL)
+    table.add(fixed, selected, points, f"{SELECTOR_GOAL} points")
+    return table
+
+
+def measure(context: Context) -> Iterator[Table]:
+    require_programs("ip", "nft", "aws", "moto_server")
+    if os.geteuid() != 0:
+        raise SectionError("its network namespace needs root")
+
+    attacks = context.size(80, quick=4)
+    output = run_scenario(context, "response_times", trials=context.rounds, selector_trials=attacks)
+    yield containment_table(output)
+    yield selector_table(output)
