@@ -54,6 +54,7 @@ mod new_cluster;
 mod noise;
 mod notify;
 mod offline_audit;
+mod older_clients;
 mod onboarding;
 mod order;
 mod parity;

@@ -47,7 +47,7 @@ level: high
 type Outcome<T> = Result<T, String>;
 
 /// The holder of a certificate, who sends requests to the first node.
-struct Peer {
+pub struct Peer {
     transport: Transport,
     address: String,
     runtime: Runtime,
@@ -67,7 +67,7 @@ impl Peer {
         }
     }
 
-    fn operator(cluster: &Cluster, name: &str, options: &str) -> Self {
+    pub fn operator(cluster: &Cluster, name: &str, options: &str) -> Self {
         cluster.run(&format!("ca issue {name} --operator --folder watchfire-cluster {options}"));
         Self::load(cluster, name)
     }
@@ -78,7 +78,7 @@ impl Peer {
         peer
     }
 
-    fn call<S: Service>(&self, request: &S::Request) -> Outcome<S::Response> {
+    pub fn call<S: Service>(&self, request: &S::Request) -> Outcome<S::Response> {
         let call = rpc::call::<S>(&self.transport, &self.address, request, TIMEOUT);
         self.runtime.block_on(call).map_err(|error| error.to_string())
     }

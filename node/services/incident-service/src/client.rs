@@ -79,7 +79,7 @@ impl IncidentClient<'_> {
     ) -> Result<Result<Vec<HistoryItem>, incidents::Error>, rpc::Error> {
         let mut history = Vec::new();
         loop {
-            match self.call(IncidentRequest::History { id, offset: history.len() as u64 }).await? {
+            match self.history_page(id, history.len() as u64).await? {
                 IncidentResponse::History(page) => {
                     let is_last = page.len() < MAX_RECORDS_PER_MESSAGE;
                     history.extend(page);
@@ -90,6 +90,19 @@ impl IncidentClient<'_> {
                 IncidentResponse::Refused(error) => return Ok(Err(error)),
                 other => return Err(rpc::Error::unexpected(&other)),
             }
+        }
+    }
+
+    async fn history_page(
+        self,
+        id: IncidentId,
+        offset: u64,
+    ) -> Result<IncidentResponse, rpc::Error> {
+        match self.call(IncidentRequest::FullHistory { id, offset }).await {
+            Err(rpc::Error::Unsupported(_)) => {
+                self.call(IncidentRequest::History { id, offset }).await
+            }
+            response => response,
         }
     }
 

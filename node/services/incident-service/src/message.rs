@@ -91,6 +91,11 @@ pub enum IncidentRequest {
     },
     /// Like `Steps`, with the trace of each.
     TracedSteps(Vec<FindingId>),
+    /// Like [`Self::History`], with every kind of activity. Nodes up to 0.3.0 reject it.
+    FullHistory {
+        id: IncidentId,
+        offset: u64,
+    },
 }
 
 /// A way to name a settled incident.

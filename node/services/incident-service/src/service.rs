@@ -11,6 +11,7 @@
 
 mod adoption;
 mod matches;
+mod older_clients;
 mod progress;
 mod replication;
 mod responses;
@@ -32,15 +33,17 @@ use actors::service::{Service, observe_state};
 use actors::supervise::Fatal;
 use cluster::replication::{Replication, SettledFindings};
 use cluster::topology::ClusterView;
-use cluster::transport::{Caller, Permission, Principal, Resource, Transport};
+use cluster::transport::{Caller, Permission, Resource, Transport};
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::features::Feature;
+use coordination::control_log::features::FeatureLevel;
 use domain::{Severity, Text, Timestamp, lock};
 use futures_util::future::try_join_all;
 use incidents::manual::{self, MAX_TITLE_CHARS};
 use incidents::{
     Action, HistoryItem, IncidentId, IncidentRecord, Record, Snapshot, TriageStatus, Update,
 };
+use older_clients::OlderClients;
 use responses::ResponseFeed;
 use rules::RuleSet;
 use snapshots::{Latest, Tracked};
@@ -94,6 +97,7 @@ pub struct IncidentService {
     applied_erasures: AtomicU64,
     encoded: Mutex<VecDeque<EncodedList>>,
     responses: OnceLock<ResponseFeed>,
+    older_clients: OlderClients,
 }
 
 impl IncidentService {
@@ -107,6 +111,7 @@ impl IncidentService {
             deps,
             settled,
             recent: Mutex::default(),
+            older_clients: OlderClients::default(),
             settling_since: OnceLock::new(),
             expired_before: Mutex::default(),
             replica: Arc::new(replica),
@@ -340,16 +345,18 @@ impl IncidentService {
         Ok(self.chunk(format, version, 0))
     }
 
-    /// Returns one page of an incident's history, after its first `offset` items.
+    /// Returns one page of an incident's history, after its first `offset` items, for a client of
+    /// this feature `level`.
     async fn history_page(
         &self,
         id: IncidentId,
         offset: u64,
+        level: FeatureLevel,
     ) -> Result<IncidentResponse, rpc::Error> {
         let Some(history) = self.history(id).await? else {
             return Ok(IncidentResponse::Refused(incidents::Error::UnknownIncident(id)));
         };
-        let rest = history.into_iter().skip(offset as usize);
+        let rest = history.into_iter().skip(offset as usize).map(|item| item.for_level(level));
         Ok(IncidentResponse::History(rest.take(MAX_RECORDS_PER_MESSAGE).collect()))
     }
 
@@ -391,10 +398,10 @@ impl IncidentService {
         caller: &Caller,
         request: IncidentRequest,
     ) -> Result<IncidentResponse, rpc::Error> {
-        let operator = match &caller.identity.principal {
-            Principal::Operator { name, .. } => Some(Text::from(name.as_str())),
-            _ => None,
-        };
+        let operator = caller.operator().map(Text::from);
+        if let Some(operator) = &operator {
+            self.older_clients.observe(operator, &request);
+        }
 
         match request {
             IncidentRequest::List { known } => self.list(ListFormat::Plain, known).await,
@@ -411,7 +418,12 @@ impl IncidentService {
             IncidentRequest::FullChunk { version, offset } => {
                 Ok(self.chunk(ListFormat::Full, version, offset))
             }
-            IncidentRequest::History { id, offset } => self.history_page(id, offset).await,
+            IncidentRequest::History { id, offset } => {
+                self.history_page(id, offset, self.older_clients.level(operator.as_ref())).await
+            }
+            IncidentRequest::FullHistory { id, offset } => {
+                self.history_page(id, offset, FeatureLevel::CURRENT).await
+            }
             IncidentRequest::Act { id, action, author } => {
                 let author = operator.or(author).unwrap_or_default();
                 let outcome = self.act(id, &action, &author).await?;
@@ -471,6 +483,7 @@ impl rpc::Service for IncidentService {
             | IncidentRequest::FullList { .. }
             | IncidentRequest::FullChunk { .. }
             | IncidentRequest::History { .. }
+            | IncidentRequest::FullHistory { .. }
             | IncidentRequest::Compare(_)
             | IncidentRequest::Store(_)
             | IncidentRequest::Steps(_)
