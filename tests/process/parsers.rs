@@ -67,3 +67,25 @@ fn built_in_parsers_pass_their_tests_and_are_in_the_guide() {
         );
     }
 }
+
+#[test]
+fn rule_for_the_earlier_log_source_of_fortigate_matches() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let record = "Jan  5 08:00:01 fg1 CEF:0|Fortinet|Fortigate|v7.2.8|39426|event:vpn \
+                  ssl-login-fail|7|FTNTFGTlogid=0101039426 cat=event:vpn FTNTFGTsubtype=vpn \
+                  act=ssl-login-fail FTNTFGTremip=203.0.113.9 duser=ann\n";
+    let rule = "title: Failed VPN logon\nlevel: high\nlogsource: {product: cef, service: events}\n\
+                detection:\n  \
+                vpn: {cef.vendor: Fortinet, FTNTFGTsubtype: vpn, act: ssl-login-fail}\n  \
+                condition: vpn\n";
+    std::fs::write(dir.join("fg1.log"), record).unwrap();
+    std::fs::write(dir.join("vpn.yml"), rule).unwrap();
+
+    run_line(dir, "detect fg1.log --year 2026 --no-state --rules vpn.yml --output found.json");
+    let found = std::fs::read_to_string(dir.join("found.json")).unwrap();
+    assert!(found.contains("Failed VPN logon"), "{found}");
+    for query in ["FTNTFGTsubtype:vpn|count", "subtype:vpn|count"] {
+        assert_eq!(run_line(dir, &format!("search {query} fg1.log")), "1\n", "{query}");
+    }
+}

@@ -14,7 +14,8 @@ mod typed_value;
 
 pub use typed_value::typed_value;
 
-use crate::field::{Field, LOG_HOST, TypedField, log_host_fields};
+use crate::field::{FORTIGATE_PREFIX, Field, LOG_HOST, TypedField, log_host_fields};
+use crate::logsource::FORTIGATE;
 use crate::patterns::PatternCache;
 use crate::taxonomy::{field_aliases, is_native};
 use domain::context::logged;
@@ -180,6 +181,7 @@ impl<'a> EventView<'a> {
             Field::FailedAttempts => self
                 .untyped_value(path)
                 .or_else(|| attempts::failed(self.event).map(EventValue::Int)),
+            Field::FortiGatePrefixed => self.fortigate_value(path),
         }
     }
 
@@ -203,6 +205,13 @@ impl<'a> EventView<'a> {
         let mut names = log_host_fields(&self.event.origin.product).iter();
         self.untyped_value(LOG_HOST)
             .or_else(|| names.find_map(|name| self.value(Field::parse(name), name)))
+    }
+
+    #[cold]
+    fn fortigate_value(&self, path: &str) -> Option<EventValue<'_>> {
+        let name = path.strip_prefix(FORTIGATE_PREFIX)?;
+        let is_stripped = self.event.origin.product == FORTIGATE;
+        self.untyped_value(if is_stripped { name } else { path })
     }
 
     /// Returns the raw record and every string in the event, one per line.

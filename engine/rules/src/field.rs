@@ -189,6 +189,9 @@ const DECODED_URI: &str = "uri_decoded";
 /// The name of [`Field::FailedAttempts`].
 const FAILED_ATTEMPTS: &str = "failed_attempts";
 
+/// The start of the names of [`Field::FortiGatePrefixed`].
+pub(crate) const FORTIGATE_PREFIX: &str = "FTNTFGT";
+
 /// The name of [`Field::LogHost`].
 pub const LOG_HOST: &str = "log_host";
 
@@ -228,6 +231,8 @@ pub enum Field {
     /// The failed logons for which a record stands, unless it has an untyped field of this name.
     /// It is 0 if another record reports the same attempt.
     FailedAttempts,
+    /// A field under its name in FortiGate's CEF, from which that parser removes the prefix.
+    FortiGatePrefixed,
 }
 
 impl Field {
@@ -241,6 +246,7 @@ impl Field {
             None if path == LOG_HOST => Self::LogHost,
             None if path == DECODED_URI => Self::DecodedUri,
             None if path == FAILED_ATTEMPTS => Self::FailedAttempts,
+            None if path.starts_with(FORTIGATE_PREFIX) => Self::FortiGatePrefixed,
             Some(typed) if RAW_FIRST.contains(&path) => Self::RawFirst(typed),
             Some(typed) => Self::Typed(typed),
             None => Self::Untyped,

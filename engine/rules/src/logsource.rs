@@ -28,6 +28,10 @@ pub const OWN_PRODUCT: &str = "watchfire";
 /// The product of access logs.
 const WEB_SERVER: &str = "web";
 
+/// The product of FortiGate's logs. Those in CEF also match the log source `cef/events`, which they
+/// had up to 0.2.0.
+pub(crate) const FORTIGATE: &str = "fortigate";
+
 /// The Sysmon event ID that covers both the creation and the deletion of registry keys.
 const REGISTRY_KEY_EVENT: i64 = 12;
 
@@ -166,6 +170,8 @@ pub(crate) struct Router {
     kinds: Vec<OnceLock<Box<[u16]>>>,
     /// Routes for Linux records, indexed by row of [`LINUX_FIELD_CATEGORIES`], service and class.
     linux_routes: Vec<OnceLock<Box<[u16]>>>,
+    /// Routes for [`FORTIGATE`] records in CEF, indexed by service and class.
+    fortigate_cef_routes: Vec<OnceLock<Box<[u16]>>>,
 }
 
 /// A set of names, each with an index. They are searched by hash, which is faster than comparing
@@ -234,7 +240,18 @@ impl Router {
         let routes = empty_routes((products.len() + 1) * routes_per_product);
         let linux_routes = empty_routes(LINUX_FIELD_CATEGORIES.len() * routes_per_product);
         let kinds = empty_routes(EVENT_ID_CATEGORIES.len());
-        Self { sources, products, services, channels, kind_rows, routes, kinds, linux_routes }
+        let fortigate_cef_routes = empty_routes(routes_per_product);
+        Self {
+            sources,
+            products,
+            services,
+            channels,
+            kind_rows,
+            routes,
+            kinds,
+            linux_routes,
+            fortigate_cef_routes,
+        }
     }
 
     /// Returns the log sources that no event can match, with their indices.
@@ -263,7 +280,21 @@ impl Router {
             });
         }
 
+        if event.origin.product == FORTIGATE && event.extra("cef.vendor").is_some() {
+            return self.fortigate_cef_route(service, event.class());
+        }
+
         self.product_route(self.products.index_of(&event.origin.product), service, event.class())
+    }
+
+    fn fortigate_cef_route(&self, service: usize, class: EventClass) -> &[u16] {
+        self.fortigate_cef_routes[self.route_index(0, service, class)].get_or_init(|| {
+            let own = self.product_route(self.products.index_of(FORTIGATE), service, class);
+            let earlier = Facets { product: "cef", service: "events", class, kind: &[] };
+            let both: BTreeSet<u16> =
+                own.iter().copied().chain(self.matching_sources(&earlier)).collect();
+            both.into_iter().collect()
+        })
     }
 
     /// Returns the index in `services` of an event's Windows channel.
@@ -310,7 +341,7 @@ impl Router {
         })
     }
 
-    /// Returns the position of a route in `routes` or `linux_routes`.
+    /// Returns the position of a route in a table that is indexed by service and class.
     fn route_index(&self, row: usize, service: usize, class: EventClass) -> usize {
         (row * (self.services.len() + 1) + service) * EventClass::ALL.len() + class as usize
     }

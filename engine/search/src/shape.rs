@@ -265,7 +265,8 @@ impl Shape {
             | Field::RawRecord
             | Field::AllStrings
             | Field::DecodedUri
-            | Field::FailedAttempts => Lookup::Unknown,
+            | Field::FailedAttempts
+            | Field::FortiGatePrefixed => Lookup::Unknown,
         }
     }
 

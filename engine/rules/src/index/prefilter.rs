@@ -193,7 +193,8 @@ impl Prefilter {
                 | Field::Untyped
                 | Field::LogHost
                 | Field::DecodedUri
-                | Field::FailedAttempts => 3,
+                | Field::FailedAttempts
+                | Field::FortiGatePrefixed => 3,
                 Field::AllStrings | Field::RawRecord => 9,
             },
             Self::Not(prefilter) => prefilter.cost() + 1,
