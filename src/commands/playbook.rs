@@ -114,10 +114,12 @@ pub enum SamplePlaybook {
     EndSessions,
 }
 
+pub(super) const BLOCK_ADDRESS: &str = include_str!("../../content/playbooks/block-address.json");
+
 impl SamplePlaybook {
     const fn text(self) -> &'static str {
         match self {
-            Self::BlockAddress => include_str!("../../content/playbooks/block-address.json"),
+            Self::BlockAddress => BLOCK_ADDRESS,
             Self::QuarantineInstance => {
                 include_str!("../../content/playbooks/quarantine-instance.json")
             }

@@ -6,7 +6,7 @@
 //! A run that needs a person, such as for an approval, waits on a question. A decision is a
 //! recorded answer. An effect is a change that a run has made elsewhere, such as a blocked address.
 
-mod checks;
+pub(super) mod checks;
 mod progress;
 mod run_text;
 
@@ -27,7 +27,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 /// The time for which `setup` waits for the checks of the integrations.
-const SETUP_WAIT: Duration = Duration::from_secs(15);
+pub(super) const SETUP_WAIT: Duration = Duration::from_secs(15);
 
 const AFTER_HELP: &str = "\
 Integrations and guardrails are defined in a file that `setup` distributes to all nodes. No actions
@@ -53,7 +53,7 @@ run has started, even if it then fails.";
 const STOPPED_NOTICE: &str =
     "all responses are stopped; resume them with `watchfire respond resume`";
 
-const EXAMPLE: &str = include_str!("../../content/playbooks/response.toml");
+pub(super) const EXAMPLE: &str = include_str!("../../content/playbooks/response.toml");
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]

@@ -5,6 +5,7 @@
 //! start it. The node's configuration is the last file to be written. Until it exists, nothing has
 //! run, and a repeated `setup` starts over. From then on, it keeps what is there.
 
+mod blocking;
 mod files;
 mod journal;
 mod service;
@@ -18,6 +19,7 @@ use files::{CONFIG, CONFIG_DIR, Installation};
 use host::files::LockGuard;
 use host::http::ClientOptions;
 use host::tls::TlsOptions;
+use ipnet::IpNet;
 use node_config::NodeConfig;
 use node_config::adapters::cluster_files::{load_identity, node_config};
 use rustls::pki_types::ServerName;
@@ -41,17 +43,6 @@ const FIRST_RECORDS_TIMEOUT: Duration = Duration::from_secs(20);
 /// The delay before each search for them. It is long because every search is audited.
 const SEARCH_INTERVAL: Duration = Duration::from_secs(2);
 
-const BLOCKING_ALLOWED: &str = "\
-Playbooks may now change this machine's firewall. To block an address, first name the networks that
-must never be blocked, and install a playbook:
-
-  watchfire respond setup --example > response.toml    # then add your network to `operators`
-  sudo watchfire respond setup response.toml
-  watchfire playbook sample block-address > block.json
-  sudo watchfire playbook publish block.json
-  sudo watchfire playbook activate \"block address\" 1
-  sudo watchfire respond run \"block address\" --set address=203.0.113.7";
-
 const AFTER_HELP: &str = "\
 Installs a systemd service with the web console over HTTPS, a syslog listener and this machine's
 journal as its first source, and prints a sign-in link for the first administrator. Afterwards,
@@ -63,8 +54,9 @@ and data. To change a port later, edit /etc/watchfire/server.toml.
 Examples:
   sudo watchfire setup
   sudo watchfire setup --address siem.example.net    use this name in the certificate and links
-  sudo watchfire setup --allow-blocking              let playbooks block addresses with nftables
-  sudo watchfire setup --join TOKEN                  add this machine to another server's cluster";
+  sudo watchfire setup --join TOKEN                  add this machine to another server's cluster
+  sudo watchfire setup --allow-blocking --never-block 192.0.2.0/24
+                                                     get ready to block addresses with nftables";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -87,6 +79,10 @@ pub struct Arguments {
     /// Let playbooks change this machine's firewall; restarts the service with CAP_NET_ADMIN
     #[arg(long)]
     allow_blocking: bool,
+    /// Also install the playbook that blocks addresses, except in this network of yours; repeatable
+    #[arg(long, value_name = "NETWORK", requires = "allow_blocking", conflicts_with = "join")]
+    #[arg(value_parser = blocking::parse_network)]
+    never_block: Vec<IpNet>,
     /// Join an existing cluster, with a token from `watchfire ca invite`
     #[arg(long, value_name = "TOKEN")]
     join: Option<String>,
@@ -150,7 +146,20 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         crate::block_on(print_summary(&installation, &config))?;
     }
     if arguments.allow_blocking {
-        println!("\n{BLOCKING_ALLOWED}");
+        finish_blocking(&arguments.never_block)?;
+    }
+    Ok(())
+}
+
+fn finish_blocking(never_blocked: &[IpNet]) -> Result<()> {
+    println!();
+    if !Path::new(SERVER_CLUSTER).exists() {
+        ensure!(never_blocked.is_empty(), "--never-block works only on the cluster's first server");
+        println!("Playbooks may now change this machine's firewall.");
+    } else if never_blocked.is_empty() {
+        println!("{}", blocking::NEXT_STEP);
+    } else {
+        crate::block_on(blocking::install(never_blocked))?;
     }
     Ok(())
 }

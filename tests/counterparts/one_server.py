@@ -96,8 +96,14 @@ def explain_as_suggested(server: Machine) -> None:
 
 
 def block_and_undo(server: Machine, sender: Machine) -> None:
-    allowed = server.run(guide("Allow blocking"))
-    assert "may now change this machine's firewall" in allowed and CONSOLE not in allowed, allowed
+    assert "--never-block" in server.run("watchfire setup --allow-blocking")
+    for _ in range(2):
+        allowed = server.run(guide("Allow blocking"))
+        assert "Blocking is ready" in allowed and CONSOLE not in allowed, allowed
+    server.refuses("watchfire setup --allow-blocking --never-block 10.0.0.1", "already configured")
+    own = server.try_run("watchfire respond run 'block address' --set address=192.0.2.77")
+    assert "operators" in own.stdout, own.stdout
+
     connect = f"{CURL} --connect-timeout 2 --interface {ATTACKER} {CONSOLE}/livez"
     sender.run(f"ip address add {ATTACKER}/32 dev eth0")
     sender.wait_for(connect)

@@ -14,7 +14,7 @@ const CHECK_WAIT: Duration = Duration::from_secs(120);
 
 /// Something that would make a response fail on some nodes.
 #[derive(Serialize)]
-pub(super) struct Problem {
+pub(crate) struct Problem {
     /// Absent if the nodes gave no result.
     integration: Option<String>,
     text: String,
@@ -22,7 +22,7 @@ pub(super) struct Problem {
 }
 
 #[derive(Default, Serialize)]
-pub(super) struct Checks {
+pub(crate) struct Checks {
     passed: BTreeSet<String>,
     pub problems: Vec<Problem>,
 }

@@ -104,11 +104,7 @@ impl ClusterClient {
         self.put_document(RESPONSE_CONFIG, current.map(|view| view.version), text.as_bytes())
             .await?;
 
-        // A version that the team has edited stays.
-        if self.playbooks().await?.get(PLAYBOOK).is_none_or(|playbook| playbook.active.is_none()) {
-            let published = self.publish_playbook(CONTAIN_ACCOUNT.as_bytes()).await?;
-            self.activate_playbook(PLAYBOOK, published.version).await?;
-        }
+        self.ensure_active_playbook(PLAYBOOK, CONTAIN_ACCOUNT).await?;
 
         self.wait_for_documents().await?;
         let reports = self.check_integrations(CHECK_WAIT).await?.into_values().flatten();

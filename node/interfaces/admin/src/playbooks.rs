@@ -59,6 +59,16 @@ impl ClusterClient {
         Ok(PublishedPlaybook { name, version })
     }
 
+    /// Publishes and activates `sample`, unless the playbook has an active version, which the team
+    /// may have edited.
+    pub async fn ensure_active_playbook(&self, name: &str, sample: &str) -> Result<(), Error> {
+        if self.playbooks().await?.get(name).is_none_or(|playbook| playbook.active.is_none()) {
+            let published = self.publish_playbook(sample.as_bytes()).await?;
+            self.activate_playbook(name, published.version).await?;
+        }
+        Ok(())
+    }
+
     pub async fn plan_activation(&self, name: &str, version: u64) -> Result<String, Error> {
         let all = self.playbooks().await?;
         let playbook = all.get(name).ok_or_else(|| Error::unknown("playbook", name, all.keys()))?;

@@ -178,13 +178,17 @@ impl ClusterClient {
         self.put_document(RESPONSE_CONFIG, current_version, text).await
     }
 
+    pub async fn are_responses_configured(&self) -> Result<bool, Error> {
+        Ok(self.documents().await?.contains_key(RESPONSE_CONFIG))
+    }
+
     /// Has every member check the credentials and rights of the integrations. A report is
     /// incomplete if its check takes longer than `wait`.
     pub async fn check_integrations(
         &self,
         wait: Duration,
     ) -> Result<NodeResults<IntegrationReport>, Error> {
-        if !self.documents().await?.contains_key(RESPONSE_CONFIG) {
+        if !self.are_responses_configured().await? {
             return Err(rpc::Error::rejected(response_service::NOT_CONFIGURED).into());
         }
         self.broadcast(|node| async move { node.check_integrations(wait).await }).await
