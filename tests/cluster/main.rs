@@ -49,6 +49,7 @@ mod logons;
 mod long_fields;
 mod membership;
 mod monitoring;
+mod navigation;
 mod networks;
 mod new_cluster;
 mod noise;

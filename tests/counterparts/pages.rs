@@ -24,7 +24,7 @@ fn analyst_sees_new_finding_and_labels_it() {
     for (browser, name) in [(&ann, "ann"), (&ben, "ben")] {
         browser.open(&invite(dir, name, "analyst"));
         browser.wait_for_text("h1", "No incidents yet");
-        browser.click("nav a[href='/threats']");
+        browser.navigate("/threats");
         browser.wait_for_text("h1", "No open findings");
     }
 

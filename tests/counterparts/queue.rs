@@ -103,7 +103,7 @@ fn navigation_reaches_every_page_and_unknown_addresses_are_not_found() {
     ann.open(&invite(dir, "ann", "admin"));
     ann.wait_for_text("#events figcaption", "Events per");
     let pages = "incidents threats responses sources rules exceptions playbooks notify users \
-                 summary audit actors cluster sites models forecast";
+                 risk summary audit actors models forecast";
     for page in pages.split(' ') {
         ann.navigate(&format!("/{page}"));
         until(page, || ann.text(&format!("#nav a[href='/{page}'][aria-current]")));

@@ -199,7 +199,7 @@ pub struct MissingSourceField {
 }
 
 /// An ongoing change in the quality of a source's records.
-#[derive(Debug, Serialize, ToSchema)]
+#[derive(Debug, Serialize, Deserialize, ToSchema)]
 pub struct DataQualityIssue {
     /// The name of the source.
     pub source: String,

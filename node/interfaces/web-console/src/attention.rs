@@ -6,6 +6,7 @@
 
 use super::actors::NodeActor;
 use super::cluster_cache::{Cached, PendingApprovals};
+use super::cluster_size::ClusterSize;
 use super::incident::{overdue_mark, status_label};
 use super::widgets::{
     TimeNote, coarse_duration, empty_state, icon, incident_url, severity_tag, short_time,
@@ -60,11 +61,23 @@ fn time_left(at: Timestamp, now: Timestamp) -> TimeNote {
     }
 }
 
+/// The part of the system that a [`SystemProblem`] is in, which decides who can resolve it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Subject {
+    /// The nodes, their regions and their components.
+    Nodes,
+    /// A service that the nodes run for a tenant, such as its archive or its notifications.
+    #[default]
+    Services,
+    Logs,
+}
+
 /// A fault of Watchfire itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SystemProblem {
     /// A DOM ID that is stable for as long as the problem exists.
     pub id: String,
+    pub subject: Subject,
     level: Level,
     title: String,
     text: String,
@@ -239,18 +252,19 @@ pub fn system_problems(
     survey: &Cached<ClusterSurvey>,
     actors: &Cached<Vec<NodeActors>>,
     health: &Cached<NodeResults<HealthView>>,
+    size: ClusterSize,
     now: Timestamp,
 ) -> Vec<SystemProblem> {
     let mut problems = Vec::new();
     if let Some(survey) = &survey.value {
         let regions = survey.regions.regions.iter();
-        problems.extend(regions.filter_map(|(name, region)| region_problem(name, region, now)));
+        problems.extend(regions.filter_map(|(name, own)| region_problem(name, own, size, now)));
     }
     if let Some(actors) = &actors.value {
         problems.extend(down_actors(actors));
     }
     if let Some(health) = &health.value {
-        problems.extend(warnings(health));
+        problems.extend(warnings(health, size));
     }
 
     problems.sort_by_key(|problem| problem.level);
@@ -259,10 +273,17 @@ pub fn system_problems(
 
 /// Returns an item if the region has unreachable nodes, is not serving (a workload has no active
 /// owner) or is not durable (too few of its nodes can commit writes).
-fn region_problem(name: &str, region: &RegionStatus, now: Timestamp) -> Option<SystemProblem> {
+fn region_problem(
+    name: &str,
+    region: &RegionStatus,
+    size: ClusterSize,
+    now: Timestamp,
+) -> Option<SystemProblem> {
     let unreachable = || region.nodes.iter().filter(|(_, node)| !node.reachable);
     let names: Vec<String> = unreachable().map(|(node, _)| node.clone()).collect();
     let title = match (region.serving, region.durable) {
+        (false, _) if !size.has_several_regions => "Events await analysis".to_owned(),
+        (true, false) if !size.has_several_regions => "Results may not be stored safely".to_owned(),
         (false, _) => format!("Region {name} is not serving: events await analysis"),
         (true, false) => format!("Region {name} is not durable: results may not be replicated"),
         (true, true) => match &names[..] {
@@ -278,7 +299,8 @@ fn region_problem(name: &str, region: &RegionStatus, now: Timestamp) -> Option<S
 
     let unserved = region.unserved.len() as u64;
     let impact = match unserved {
-        0 => "All of the region's workloads are still running.".to_owned(),
+        0 => "All events are still analyzed.".to_owned(),
+        _ if !size.has_several_nodes => "Parts of the server are not running.".to_owned(),
         count => format!("{} not running.", plural(count, "workload is", "workloads are")),
     };
     let text = match names.as_slice() {
@@ -290,19 +312,26 @@ fn region_problem(name: &str, region: &RegionStatus, now: Timestamp) -> Option<S
     };
 
     let level = if region.serving && region.durable { Level::Warning } else { Level::Failure };
+    let (link, verb) = if size.has_several_nodes {
+        (format!("/cluster?region={name}"), "Review plan")
+    } else {
+        (size.health_page().to_owned(), "Inspect")
+    };
     Some(SystemProblem {
         id: format!("need-region-{name}"),
+        subject: Subject::Nodes,
         level,
         title,
         text,
         age,
-        link: format!("/cluster?region={name}"),
-        verb: "Review plan",
+        link,
+        verb,
     })
 }
 
-/// Returns one item per distinct node health warning.
-fn warnings(health: &NodeResults<HealthView>) -> Vec<SystemProblem> {
+/// Returns one item per distinct node health warning. Changes in the content of logs are left to
+/// the Sources page, because most need no action.
+fn warnings(health: &NodeResults<HealthView>, size: ClusterSize) -> Vec<SystemProblem> {
     let mut nodes_by_warning: BTreeMap<&String, Vec<String>> = BTreeMap::new();
     for (name, view) in health {
         for warning in view.iter().flat_map(|view| &view.warnings) {
@@ -311,21 +340,26 @@ fn warnings(health: &NodeResults<HealthView>) -> Vec<SystemProblem> {
     }
 
     let item = |(index, (warning, names)): (usize, (&String, Vec<String>))| {
-        let (title, link) = match WarningKind::from_wire(warning) {
-            WarningKind::LogSource => ("Log source warning".into(), "/sources"),
-            WarningKind::Node => (format!("Health warning on {}", list(&names)), "/cluster"),
+        let (subject, title, link) = match WarningKind::from_wire(warning) {
+            WarningKind::DataQuality => return None,
+            WarningKind::LogSource => (Subject::Logs, "Log source warning".into(), "/sources"),
+            WarningKind::Node => {
+                let title = format!("Health warning on {}", list(&names));
+                (Subject::Services, title, size.health_page())
+            }
         };
-        SystemProblem {
+        Some(SystemProblem {
             id: format!("need-warning-{index}"),
+            subject,
             level: Level::Warning,
             title,
             text: visible(warning),
             link: link.into(),
             verb: "View",
             ..SystemProblem::default()
-        }
+        })
     };
-    nodes_by_warning.into_iter().enumerate().map(item).collect()
+    nodes_by_warning.into_iter().enumerate().filter_map(item).collect()
 }
 
 /// Returns one item for all actors that are down, which names the first. `None` if there are none.
@@ -337,6 +371,7 @@ fn down_actors(nodes: &[NodeActors]) -> Option<SystemProblem> {
 
     Some(SystemProblem {
         id: "need-actors".into(),
+        subject: Subject::Nodes,
         level: Level::Failure,
         title: format!("{} down", plural(all.len() as u64, "component is", "components are")),
         text: all.first()?.clone(),

@@ -153,7 +153,7 @@ pub async fn page(
     };
 
     if entity.is_some() {
-        content.left.extend(super::risk::details(&api, &request, None).await);
+        content.left.extend(super::risk::details(&api, &request).await);
     }
     match result {
         None => {

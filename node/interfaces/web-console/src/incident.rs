@@ -351,41 +351,56 @@ fn head(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
                     (plural(summary.findings.len() as u64, "finding", "findings")) " since "
                     (time_tag(summary.first_seen, now))
                     @if length >= 1.0 { ", over " (duration(length)) }
-                    ". Last seen " (time_tag(summary.last_seen, now)) ". "
-                    a href=(crate::widgets::risk::risk_url(&summary.entity)) { "Risk" }
+                    ". Last seen " (time_tag(summary.last_seen, now)) "."
                 }
                 @if !case.incident.details.tickets.is_empty() {
                     " · Ticket " b #ticket { (visible(&case.incident.ticket_list())) }
                 }
             }
 
+            (severity_reasons(case.incident))
             (priority_notes(case, targets))
         } }
     }
 }
 
-/// Explains the incident's place in the queue: its severity, escalations, folding and next target.
+/// Renders the reasons for the incident's severity, and the figures that order equal ones.
+fn severity_reasons(incident: &IncidentRecord) -> Markup {
+    let summary = &incident.summary;
+    html! {
+        details.lede #severity-reasons {
+            summary { "Why " (summary.severity.name()) "?" }
+            @if let Some(detected) = incident.annotations.detected_severity {
+                p { "An analyst chose this severity. The detected one is " (detected.name()) "." }
+            } @else if summary.count == 0 {
+                p { "An analyst chose this severity." }
+            } @else if incident.is_minor_background() {
+                p { "It is background: attempts from outside, none of which has succeeded." }
+            } @else if summary.escalations.is_empty() {
+                p { "It is the severity of the findings below. Nothing has raised it." }
+            }
+            @for reason in &summary.escalations { p { (visible(reason)) } }
+
+            @if let Some(relevance) = incident.relevance {
+                p {
+                    "Compared with the findings that analysts have labelled, its relevance is "
+                    (format!("{:.0}%.", relevance * 100.0))
+                }
+            }
+            @if summary.count > 0 {
+                p { a href=(crate::widgets::risk::risk_url(&summary.entity)) {
+                    "Risk of " (visible(&summary.entity.to_string()))
+                } }
+            }
+        }
+    }
+}
+
+/// Says whether the incident is folded, and names its next response target.
 fn priority_notes(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
-    let summary = &case.incident.summary;
     let now = case.now;
 
     html! {
-        @if let Some(detected) = case.incident.annotations.detected_severity {
-            p.lede {
-                "An analyst chose this severity. The detected one is " (detected.name()) "."
-            }
-        }
-
-        @if let Some((first, others)) = summary.escalations.split_first() {
-            p.lede { (visible(first)) }
-            @if !others.is_empty() {
-                details.lede {
-                    summary { (plural(others.len() as u64, "more reason", "more reasons")) }
-                    @for reason in others { p { (visible(reason)) } }
-                }
-            }
-        }
-
         @if case.incident.is_folded() {
             p.lede {
                 "Folded as noise: its findings resemble labelled false positives."

@@ -58,8 +58,8 @@ const NAV_ITEMS: &[NavItem] = &[
     item("/", "Overview", "home", 'o', None),
     item("/queue", "Queue", "inbox", 'q', None),
     item("/incidents", "Incidents", "warn", 'i', None),
-    item("/threats", "Findings", "eye", 't', None),
     item("/events", "Events", "find", 'v', None),
+    item("/risk", "Hosts and accounts", "host", 'd', None),
     item("/responses", "Responses", "act", 'r', None),
     item("/sources", "Sources", "inbox", 's', Some(MANAGE)),
     item("/collectors", "Collectors", "net", 'z', Some(MANAGE)),
@@ -69,15 +69,15 @@ const NAV_ITEMS: &[NavItem] = &[
     item("/playbooks", "Playbooks", "act", 'p', Some(MANAGE)),
     item("/notify", "Notifications", "bell", 'n', Some(MANAGE)),
     item("/users", "Users", "user", 'w', Some(MANAGE)),
-    item("/risk", "Risk", "warn", 'd', Some(REPORTS)),
+    item("/threats", "Findings", "eye", 't', Some(REPORTS)),
     item("/summary", "Summary", "page", 'y', Some(REPORTS)),
-    item("/forecast", "Forecast", "up", 'f', Some(REPORTS)),
     item("/audit", "Audit", "ask", 'u', Some(REPORTS)),
     item("/evidence", "Evidence", "page", 'b', Some(REPORTS)),
     item("/actors", "System health", "tree", 'a', Some(SYSTEM)),
     item("/cluster", "Cluster", "net", 'c', Some(SYSTEM)),
     item("/sites", "Sites", "host", 'x', Some(SYSTEM)),
     item("/models", "Models", "model", 'm', Some(SYSTEM)),
+    item("/forecast", "Forecast", "up", 'f', Some(SYSTEM)),
     item("/chaos", "Chaos", "loop", 'h', Some(SYSTEM)),
 ];
 
@@ -97,19 +97,30 @@ pub fn nav_items(api: &Console) -> impl Iterator<Item = &'static NavItem> + Clon
     })
 }
 
+/// The pages in the menus of analysts and responders, besides those in the bar itself.
+const TRIAGE_PATHS: [&str; 3] = ["/exceptions", "/threats", "/summary"];
+
 /// Returns the pages in a role's menus. The others stay reachable by links and by the search.
 fn menu_items(api: &Console, role: Role) -> impl Iterator<Item = &'static NavItem> + Clone {
-    let is_analyst = matches!(role, Role::Analyst | Role::Responder | Role::DetectionEngineer);
-    let is_for_others = |item: &NavItem| {
-        item.menu == Some(SYSTEM) || ["/forecast", "/users", "/evidence"].contains(&item.path)
+    let size = api.cluster_size();
+    let has_content = move |item: &NavItem| match item.path {
+        "/cluster" => size.has_several_nodes,
+        "/sites" => size.has_several_sites,
+        _ => true,
     };
-    nav_items(api).filter(move |item| !(is_analyst && is_for_others(item)))
+    let is_for_role = move |item: &NavItem| match role {
+        Role::Analyst | Role::Responder => item.menu.is_none() || TRIAGE_PATHS.contains(&item.path),
+        Role::DetectionEngineer => {
+            item.menu != Some(SYSTEM) && !["/users", "/evidence"].contains(&item.path)
+        }
+        _ => true,
+    };
+    nav_items(api).filter(move |item| has_content(item) && is_for_role(item))
 }
 
 /// The parts of the navigation bar that change while a page is open.
 pub struct Indicators {
-    /// The health lights "Serving" and "Durable".
-    pub lights: Markup,
+    pub health: Markup,
     pub open_incidents: usize,
     pub pending_approvals: usize,
 }
@@ -127,9 +138,9 @@ impl Indicators {
         })
     }
 
-    /// Returns the badges and lights as separate elements, for the live updates of an open page.
+    /// Returns the badges and the health mark as separate elements, for live updates.
     pub fn fragments(&self) -> impl Iterator<Item = Markup> {
-        NAV_ITEMS.iter().filter_map(|item| self.badge(item.path)).chain([self.lights.clone()])
+        NAV_ITEMS.iter().filter_map(|item| self.badge(item.path)).chain([self.health.clone()])
     }
 }
 
@@ -311,7 +322,7 @@ fn top_bar(
                 (brand(api))
             }
             (navigation(api, request, indicators))
-            (indicators.lights)
+            (indicators.health)
             span.fresh #link role="status" { "live" }
             a.icon href="/search" data-dialog="find" aria-label="Search" title="Search (Ctrl K)" {
                 (icon("find", ""))

@@ -20,6 +20,7 @@ mod audit;
 mod chaos;
 mod cluster;
 mod cluster_cache;
+mod cluster_size;
 mod collectors;
 mod controls;
 mod diagnostics;

@@ -3,8 +3,9 @@
 //! A region is serving if all of its workloads have an active owner, and durable if most of its
 //! nodes can commit writes.
 
-use super::attention::{SystemProblem, WorkQueue, system_problems};
+use super::attention::{Subject, SystemProblem, WorkQueue, system_problems};
 use super::cluster_cache::{Cached, MeasuredForecasts};
+use super::cluster_size::ClusterSize;
 use super::forecast::last_day_total;
 use super::layout::Indicators;
 use super::plot::{self, ChartSize};
@@ -13,6 +14,7 @@ use super::widgets::{age_indicator, error_state, freshness, icon, time_tag, yes_
 use super::{Console, PageContent, PageRequest, changes, onboarding};
 use actor_admin::message::NodeActors;
 use admin::{ClusterSurvey, RegionsStatus};
+use coordination::roles::Resource;
 use domain::Timestamp;
 use forecast::{Measure, Outlook};
 use formatting::{number, plural, visible};
@@ -52,7 +54,9 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         _ => Stage::Operating,
     };
 
-    let mut problems = system_problems(&survey, &actors, &health, wall);
+    let size = api.cluster_size();
+    let mut problems = system_problems(&survey, &actors, &health, size, wall);
+    problems.retain(|problem| can_resolve(api, request, problem));
     if let Some(error) = &approvals.error {
         problems.push(SystemProblem::load_failure("responses", error));
     }
@@ -83,7 +87,11 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let mut right = Vec::new();
     if stage != Stage::Standalone {
         right.push(events(&rates, &api.throughput.recent(now), &actors, &outlooks, now, wall));
-        right.push(regions(&survey, &rates, now));
+        right.push(if size.has_several_regions {
+            regions(&survey, &rates, now)
+        } else {
+            html! { div #regions hidden {} }
+        });
     }
     right.push(recent_changes(api, wall));
 
@@ -93,9 +101,18 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             count => format!("({count}) Overview"),
         },
         class: "overview",
-        head: head(request, &queue, &survey, stage),
+        head: head(request, &queue, &survey, stage, size),
         left: vec![work, guide],
         right,
+    }
+}
+
+/// Returns whether the reader may change what a problem is about. Only the provider runs the nodes.
+fn can_resolve(api: &Console, request: &PageRequest, problem: &SystemProblem) -> bool {
+    match problem.subject {
+        Subject::Nodes => api.tenant.is_none() && request.can_write(Resource::Regions),
+        Subject::Services => request.can_write(Resource::Flags),
+        Subject::Logs => request.can_write(Resource::Events),
     }
 }
 
@@ -104,6 +121,7 @@ fn head(
     queue: &WorkQueue<'_>,
     survey: &Cached<ClusterSurvey>,
     stage: Stage,
+    size: ClusterSize,
 ) -> Markup {
     let headline = match queue.total() as u64 {
         0 if stage == Stage::Onboarding => "No incidents yet".to_owned(),
@@ -145,23 +163,22 @@ fn head(
                         }
                         ". "
                     }
-                    @if let Some(survey) = &survey.value { (summary(&survey.regions)) }
+                    @if let Some(survey) = &survey.value { (summary(&survey.regions, size)) }
                     @if stage == Stage::Standalone { "Showing the results of a standalone run." }
                 }
             }
-
-            @if let Some(survey) = &survey.value { (health_summary(&survey.regions)) }
         }
     }
 }
 
-fn summary(regions: &RegionsStatus) -> Markup {
+fn summary(regions: &RegionsStatus, size: ClusterSize) -> Markup {
     let not_serving = failing_regions(regions, |region| region.serving);
     html! {
-        @if not_serving.is_empty() {
-            "Detection is running in every region. "
-        } @else {
-            "Events are waiting: workloads are down in " b { (not_serving) } ". "
+        @match (not_serving.is_empty(), size.has_several_regions) {
+            (true, true) => "Detection is running in every region. ",
+            (true, false) => "Detection is running. ",
+            (false, true) => { "Events are waiting for analysis in " b { (not_serving) } ". " }
+            (false, false) => { b { "Events are waiting for analysis. " } }
         }
     }
 }
@@ -175,79 +192,33 @@ fn failing_regions(
     all.map(|(name, _)| &**name).collect::<Vec<_>>().join(", ")
 }
 
-fn health_summary(regions: &RegionsStatus) -> Markup {
-    let not_serving = failing_regions(regions, |region| region.serving);
-    let not_durable = failing_regions(regions, |region| region.durable);
-    let unserved = regions.workloads.values().filter(|workload| !workload.served).count() as u64;
-    let workloads = regions.workloads.len() as u64;
-    let has_peers = regions.regions.values().flat_map(|region| &region.nodes).count() > 1;
-    let stored =
-        if has_peers { "Results are replicated" } else { "Results are saved on this node" };
-
-    let light = |name: &str, failing: &str, healthy: String, unhealthy: String| {
-        let class = if failing.is_empty() { "light ok" } else { "light bad" };
-        html! {
-            a class=(class) href="/cluster" {
-                (icon(if failing.is_empty() { "ok" } else { "bad" }, ""))
-                b { (name) @if !failing.is_empty() { ": degraded in " (failing) } }
-                span { (if failing.is_empty() { healthy } else { unhealthy }) }
-            }
-        }
-    };
-
-    html! {
-        div.health {
-            (light(
-                "Serving",
-                &not_serving,
-                format!("All {} are running", plural(workloads, "workload", "workloads")),
-                format!("{} not running on any node", plural(unserved, "workload", "workloads")),
-            ))
-            (light("Durable", &not_durable, stored.into(), "Too few nodes are reachable".into()))
-        }
-    }
-}
-
-/// Returns the health lights and counts of the navigation bar.
+/// Returns the health mark and the counts of the navigation bar.
 pub async fn status_indicators(api: &Console) -> Indicators {
     let (survey, snapshot, approvals) =
         tokio::join!(api.survey(), api.finding_snapshot(), api.pending_approvals());
-    // Each text names what is failing, and is empty if all is well. Without a survey of the
-    // cluster, only this node's own health is known.
-    let (not_serving, not_durable) = match &survey.value {
-        Some(survey) => {
-            let regions = &survey.regions;
-            (
-                failing_regions(regions, |region| region.serving),
-                failing_regions(regions, |region| region.durable),
-            )
-        }
+    let is_healthy = match &survey.value {
+        Some(survey) => survey.regions.regions.values().all(|own| own.serving && own.durable),
+        // Without a survey of the cluster, only this node's own health is known.
         None => {
             let own = api.control.health();
-            let word =
-                |is_healthy: bool| if is_healthy { String::new() } else { "this node".to_owned() };
-            (word(own.serving), word(own.durable))
+            own.serving && own.durable
         }
     };
 
-    let light = |name: &str, failing: &str| {
-        let level = if failing.is_empty() { "ok" } else { "bad" };
-        html! {
-            span class=(level) {
-                (icon(level, "")) b { (name) }
-                @if !failing.is_empty() { span.sr { ": degraded in " (failing) } }
-            }
-        }
+    let (level, word, meaning) = if is_healthy {
+        ("ok", "Healthy", "Events are analyzed, and the results are stored")
+    } else {
+        ("bad", "Degraded", "Events are waiting, or the results cannot be stored safely")
     };
-    let place = api.findings().cluster().map(|_| "/cluster");
-    let lights = html! {
-        a.lights #lights href=[place] {
-            (light("Serving", &not_serving)) (light("Durable", &not_durable))
+    let page = api.findings().cluster().map(|_| api.cluster_size().health_page());
+    let health = html! {
+        a.health #health href=[page] title=(meaning) {
+            span class=(level) { (icon(level, "")) b { (word) } }
         }
     };
 
     Indicators {
-        lights,
+        health,
         open_incidents: snapshot.map_or(0, |snapshot| snapshot.records.queue().count()),
         pending_approvals: approvals.value.map_or(0, |approvals| approvals.total),
     }

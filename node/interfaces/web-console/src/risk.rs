@@ -1,4 +1,4 @@
-//! The risk page: the riskiest hosts and accounts, and the parts and history of one of them.
+//! The page of hosts and accounts: the riskiest ones, and the parts and history of one score.
 
 use super::widgets::{error_panel, risk as view};
 use super::{Console, PageContent, PageRequest};
@@ -7,16 +7,10 @@ use maud::{Markup, html};
 
 const MAX_RANKED: u16 = 50;
 
-/// Renders the risk of the host or account that the request names, or else of `default`.
-pub async fn details(
-    api: &Console,
-    request: &PageRequest,
-    default: Option<String>,
-) -> Option<Markup> {
-    // With `is_account` unknown, the lookup takes the riskier of a host and an account of that
-    // name.
+/// Renders the risk of the host or account that the request names, if any.
+pub async fn details(api: &Console, request: &PageRequest) -> Option<Markup> {
     let (name, is_account) = match (request.param("host"), request.param("account")) {
-        ("", "") => (default?, None),
+        ("", "") => return None,
         ("", name) => (name.into(), Some(true)),
         (name, _) => (name.into(), Some(false)),
     };
@@ -36,16 +30,15 @@ fn minute(api: &Console) -> domain::Timestamp {
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let ranked = api.findings().risk(RiskQuery::Top { limit: MAX_RANKED, at: minute(api) }).await;
-    let first = ranked.iter().flatten().next().map(|risk| risk.entity.to_string());
-    let mut panels: Vec<_> = details(api, request, first).await.into_iter().collect();
+    let mut panels: Vec<_> = details(api, request).await.into_iter().collect();
     panels.push(match ranked {
-        Ok(all) => view::ranking(&all),
+        Ok(all) => view::ranking(&all, api.findings().cluster().is_some()),
         Err(error) => error_panel("ranking", Some(&error.to_string())),
     });
 
     PageContent::single_column(
-        "Risk",
-        html! { div.head.slim #head { div { h1 { "Risk" } } } },
+        "Hosts and accounts",
+        html! { div.head.slim #head { div { h1 { "Hosts and accounts" } } } },
         panels,
     )
 }

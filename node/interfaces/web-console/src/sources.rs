@@ -6,6 +6,7 @@
 
 mod missing_channels;
 mod missing_fields;
+mod quality;
 
 use super::forms::{ActionPlan, ApiCall, Form};
 use super::widgets::{
@@ -35,9 +36,10 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         return PageContent::unavailable("Sources", "whole", "Sources", panel);
     }
 
-    let (cached, missing_fields, connect) = tokio::join!(
+    let (cached, missing_fields, quality, connect) = tokio::join!(
         api.log_sources(),
         missing_fields::panel(api, request),
+        quality::panel(api, request),
         onboarding::connect_panel(api, request)
     );
     let Some(all) = &cached.value else {
@@ -47,7 +49,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let panel = table(request, all, &freshness(&cached, api.now()));
     let mut panels = vec![panel];
     panels.extend(missing_channels::panel(request, all));
-    panels.extend([connect, missing_fields, super::edges::panel(api)]);
+    panels.extend([connect, quality, missing_fields, super::edges::panel(api)]);
     PageContent::single_column("Sources", head(all), panels)
 }
 

@@ -7,6 +7,7 @@
 //! The page's script leaves a form with `data-whole` to the browser, which loads the response as a
 //! whole page.
 
+use super::cluster_size::ClusterSize;
 use super::widgets::{error_panel, roles, time_tag, url_encode};
 use super::{Console, PageContent, PageRequest};
 use api::is_oidc_user;
@@ -85,14 +86,14 @@ impl UsersView<'_> {
                 header { h2 #users-title { "Users" } }
 
                 table.cards {
-                    (columns(&["Name", "Role", "Regions", "State", "Added"]))
+                    (self.columns(["State", "Added"]))
 
                     tbody #user-rows data-hold {
                         @for (name, user) in users {
                             tr id={ "user-" (url_encode(name)) } tabindex="-1" data-row {
                                 th scope="row" { b { (visible(name)) } }
                                 td { (user.role) }
-                                td { (region_list(&self.log.region_scopes().for_user(name))) }
+                                (self.regions_cell(&self.log.region_scopes().for_user(name)))
                                 td { (state(name, user)) }
                                 td data-label="added" { (time_tag(user.since, self.now)) }
                                 td.r {
@@ -126,7 +127,7 @@ impl UsersView<'_> {
                     p.none { "None." }
                 } @else {
                     table.cards {
-                        (columns(&["Name", "Role", "Regions", "Created by", "Expires"]))
+                        (self.columns(["Created by", "Expires"]))
                         tbody id={ (id) "-rows" } data-hold {
                             @for (id, token) in tokens { (self.token_row(id, token)) }
                         }
@@ -151,7 +152,7 @@ impl UsersView<'_> {
             tr id={ "token-" (id) } {
                 th scope="row" { b { (name) } " " code.soft { (id) } }
                 td { (role) }
-                td { (region_list(&regions)) }
+                (self.regions_cell(&regions))
                 td data-label="by" {
                     @if token.by.is_empty() { "command line" } @else { (visible(&token.by)) }
                 }
@@ -273,7 +274,7 @@ impl UsersView<'_> {
                     @for (choice, name, _) in roles { option selected[*choice == role] { (name) } }
                 }
             }
-            @if !known.is_empty() {
+            @if known.len() > 1 || !regions.is_empty() {
                 fieldset.scope {
                     legend { "Limit changes to regions (select none for all)" }
                     @for region in &known {
@@ -287,14 +288,25 @@ impl UsersView<'_> {
             }
         }
     }
-}
 
-fn columns(titles: &[&str]) -> Markup {
-    html! {
-        thead { tr {
-            @for title in titles { th scope="col" { (title) } }
-            th scope="col" { span.sr { "Actions" } }
-        } }
+    fn has_several_regions(&self) -> bool {
+        ClusterSize::of(self.log).has_several_regions
+    }
+
+    /// Renders the head of a table, which ends with the columns `last` and the actions.
+    fn columns(&self, last: [&str; 2]) -> Markup {
+        html! {
+            thead { tr {
+                th scope="col" { "Name" } th scope="col" { "Role" }
+                @if self.has_several_regions() { th scope="col" { "Regions" } }
+                @for title in last { th scope="col" { (title) } }
+                th scope="col" { span.sr { "Actions" } }
+            } }
+        }
+    }
+
+    fn regions_cell(&self, regions: &BTreeSet<Text>) -> Markup {
+        html! { @if self.has_several_regions() { td { (region_list(regions)) } } }
     }
 }
 

@@ -30,6 +30,8 @@ pub struct HealthView {
 /// The subject of one of the warnings in a [`HealthView`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WarningKind {
+    /// A change in the content of a log, such as a field that has disappeared.
+    DataQuality,
     LogSource,
     Node,
 }
@@ -38,7 +40,11 @@ impl WarningKind {
     /// Recovers the kind of a warning, which released nodes send only as text. One about log
     /// sources starts with `source NAME`, or ends by referring to the page `/sources`.
     pub fn from_wire(warning: &str) -> Self {
-        if warning.starts_with("source ") || warning.ends_with("/sources") {
+        let is_about_quality = warning.ends_with("check whether its configuration has changed")
+            || warning.contains(" more data quality issues;");
+        if is_about_quality {
+            Self::DataQuality
+        } else if warning.starts_with("source ") || warning.ends_with("/sources") {
             Self::LogSource
         } else {
             Self::Node

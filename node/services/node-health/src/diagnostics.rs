@@ -11,7 +11,9 @@ use cluster::transport::{Caller, Permission};
 use coordination::failure_detector::Liveness;
 use observability::calls::{Call, CallStats};
 use observability::error_groups::{self, ErrorGroup};
-use observability::health::{Dependency, DependencyKind, HealthDetails, MissingSourceField};
+use observability::health::{
+    DataQualityIssue, Dependency, DependencyKind, HealthDetails, MissingSourceField,
+};
 use observability::{Monitor, Reporter};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
@@ -31,6 +33,9 @@ pub struct NodeDiagnostics {
     pub dependencies: Vec<Dependency>,
     /// The fields that events lack, for each source that the node receives.
     pub missing_fields: Vec<MissingSourceField>,
+    /// The ongoing changes in the content of those sources. Nodes up to 0.3.0 omit them.
+    #[serde(default)]
+    pub data_quality: Vec<DataQualityIssue>,
     /// Only for the default tenant, because all tenants share the process.
     pub process: Option<ProcessDiagnostics>,
 }
@@ -136,8 +141,8 @@ impl rpc::Service for DiagnosticsService {
                 errors: error_groups::recent(),
                 metrics: metrics.statuses(),
             });
-            let HealthDetails { dependencies, missing_fields, .. } = monitor.health();
-            Ok(NodeDiagnostics { dependencies, missing_fields, process })
+            let HealthDetails { dependencies, missing_fields, data_quality, .. } = monitor.health();
+            Ok(NodeDiagnostics { dependencies, missing_fields, data_quality, process })
         })
     }
 }

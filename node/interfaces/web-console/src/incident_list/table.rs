@@ -22,7 +22,7 @@ pub(super) fn render(api: &Console, request: &PageRequest, all: &[&IncidentRecor
         _ if Order::requested(request).is_some() => "Sorted by the marked column",
         "closed" => "Most recently closed first",
         "folded" => "These resemble findings that analysts labelled as false positives",
-        _ => "Most severe first, then by recent activity and risk",
+        _ => "Most severe first, then by recent activity",
     };
 
     html! {
@@ -109,9 +109,6 @@ fn row(api: &Console, request: &PageRequest, incident: &IncidentRecord) -> Marku
                 a.name href=(incident_url(summary)) { (visible(&summary.title)) } " "
                 span.soft {
                     span.mono { (incident.id) }
-                    @if let Some(relevance) = incident.relevance {
-                        (format!(" · relevance {:.0}%", relevance * 100.0))
-                    }
                     @if incident.comments > 0 {
                         " · " (plural(incident.comments, "comment", "comments"))
                     }

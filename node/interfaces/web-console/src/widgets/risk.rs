@@ -16,20 +16,34 @@ fn name(risk: &EntityRisk) -> String {
     visible(&risk.entity.to_string())
 }
 
-pub fn ranking(all: &[EntityRisk]) -> Markup {
+/// Renders a field that opens the page of any host or account. `kind` says which of the two.
+fn lookup(kind: &str) -> Markup {
+    let label = format!("Look up {kind}");
+    html! {
+        form role="search" action="/entity" {
+            input.ask type="search" name=(kind) required aria-label=(label) placeholder=(label);
+        }
+    }
+}
+
+/// `has_events` says whether hosts and accounts have pages, which need an archive.
+pub fn ranking(all: &[EntityRisk], has_events: bool) -> Markup {
     html! {
         section.panel #ranking aria-labelledby="ranking-title" {
-            header { h2 #ranking-title { "Hosts and accounts" } span.more { "riskiest first" } }
+            header {
+                h2 #ranking-title { "At risk" }
+                @if has_events { (lookup("host")) (lookup("account")) }
+                span.more { "most severe first" }
+            }
 
             @if all.is_empty() {
-                (empty_state("ok", "ok", "No host or account is at risk", &html! {
+                (empty_state("ok", "ok", "No recent findings about a host or account", &html! {
                     "Open findings add to a score, which halves every day after their events." }))
             } @else {
                 div.scroll { table {
                     thead { tr {
-                        th scope="col" { "Name" } th scope="col" { "Level" }
-                        th.r scope="col" { "Score" }
-                        th scope="col" { "Largest part" }
+                        th scope="col" { "Name" } th scope="col" { "Severity" }
+                        th scope="col" { "Main reason" }
                     } }
 
                     tbody {
@@ -39,7 +53,6 @@ pub fn ranking(all: &[EntityRisk]) -> Markup {
                                     a href=(risk_url(&risk.entity)) { (name(risk)) }
                                 }
                                 td { (severity_tag(risk.level().severity())) }
-                                td.r { (format!("{:.0}", risk.score)) }
                                 td {
                                     @if let Some(part) = risk.parts.first() {
                                         (visible(&part.title))
