@@ -34,7 +34,8 @@ Examples:
   watchfire access list
   watchfire access revoke 5d0c31                  revoke an API key or an unused link
   watchfire access lock ann                       disable the user immediately
-  watchfire access unlock ann";
+  watchfire access unlock ann
+  watchfire access require-second-factor          let no password suffice by itself";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -51,6 +52,17 @@ pub enum AccessCommand {
     Lock(UserArgs),
     /// Re-enable a disabled user
     Unlock(UserArgs),
+    /// Make users with a password add an authenticator app
+    RequireSecondFactor(SecondFactorArgs),
+}
+
+#[derive(Args)]
+pub struct SecondFactorArgs {
+    /// Make it optional again; users keep the second factors that they have
+    #[arg(long)]
+    off: bool,
+    #[command(flatten)]
+    common: ClusterArgs,
 }
 
 #[derive(Args)]
@@ -122,7 +134,18 @@ pub async fn run(command: &AccessCommand) -> Result<()> {
         }
         AccessCommand::Lock(args) => lock(args, true).await,
         AccessCommand::Unlock(args) => lock(args, false).await,
+        AccessCommand::RequireSecondFactor(args) => require_second_factor(args).await,
     }
+}
+
+async fn require_second_factor(args: &SecondFactorArgs) -> Result<()> {
+    args.common.open()?.require_second_factor(!args.off).await?;
+    let text = if args.off {
+        "a second factor is optional"
+    } else {
+        "a second factor is required; the console asks each user with a password to add one"
+    };
+    emit(args.common.output, &json!({ "required": !args.off }), || text.to_owned())
 }
 
 async fn invite(args: &InviteArgs) -> Result<()> {

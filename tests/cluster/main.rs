@@ -74,6 +74,7 @@ mod response_safety;
 mod restores;
 mod rule_pages;
 mod search;
+mod second_factor;
 mod selection;
 mod send;
 mod settling;

@@ -24,6 +24,7 @@ mod privacy;
 mod reply;
 mod runs;
 mod scopes;
+pub mod second_factors;
 mod settings;
 pub mod sites;
 mod snapshot;
@@ -64,6 +65,7 @@ use domain::{Text, Timestamp};
 use erasure::Erasures;
 use features::{Feature, FeatureLevel};
 use reply::{ApplyResult, in_use};
+use second_factors::SecondFactors;
 use serde::{Deserialize, Serialize};
 use sites::NewSite;
 use std::collections::BTreeSet;
@@ -109,6 +111,9 @@ pub struct ControlLog {
     /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     preferences: Preferences,
+    /// Appended to the snapshot like `reach`.
+    #[serde(skip)]
+    second_factors: SecondFactors,
     /// Appended to the snapshot in frames of their own.
     #[serde(skip)]
     tenants: Tenants,
@@ -229,6 +234,23 @@ impl ControlLog {
         &self.preferences
     }
 
+    pub const fn second_factors(&self) -> &SecondFactors {
+        &self.second_factors
+    }
+
+    /// Returns whether a password alone signs this user in.
+    pub fn has_only_password(&self, name: &str) -> bool {
+        let has_password = self.access.users().get(name).is_some_and(|own| own.password.is_some());
+        has_password && self.second_factors.of(name).is_none()
+    }
+
+    /// Returns whether a caller must add a second factor before doing anything else.
+    pub fn needs_second_factor(&self, caller: &AuthenticatedCaller) -> bool {
+        self.second_factors.is_required()
+            && caller.kind == Some(TokenKind::Session)
+            && self.has_only_password(&caller.name)
+    }
+
     pub const fn runs(&self) -> &Runs {
         &self.runs
     }
@@ -309,6 +331,7 @@ impl ControlLog {
             | Command::RedeemSignInLink { .. }
             | Command::PutScopedUser { .. }
             | Command::SetDefaultFilter { .. }
+            | Command::ChangeSecondFactor(_)
             | Command::AddScopedToken { .. } => self.on_access(command),
             Command::AppendAuditEntry(entry) => self.audit.append(entry),
             Command::PutDocument { name, expected, hash, by } => {
@@ -460,6 +483,7 @@ impl ControlLog {
         self.reach.prune(&self.access);
         self.sites.prune(&self.access);
         self.preferences.prune(&self.access);
+        self.second_factors.prune(&self.access);
         reply
     }
 
@@ -480,6 +504,7 @@ impl ControlLog {
             Command::SetDefaultFilter { user, filter } => {
                 self.preferences.set_default_filter(user, filter.as_ref(), access)
             }
+            Command::ChangeSecondFactor(change) => self.second_factors.apply(change, access),
             Command::AddToken { id, pass } => access.add_token(*id, pass),
             Command::RevokeToken(id) => access.revoke(*id),
             Command::ReplaceToken { old, id, pass } => access.replace_token(*old, *id, pass),

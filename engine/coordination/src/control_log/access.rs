@@ -172,10 +172,14 @@ impl AccessControl {
         check_size(ObjectKind::Password, hash.len(), MAX_PASSWORD_HASH_BYTES)?;
         let user = self.people.get_mut(name).ok_or_else(|| unknown(ObjectKind::User, name))?;
         user.password = Some(hash.clone());
+        self.revoke_other_sessions(name, keep);
+        Ok(CommandReply::Done)
+    }
+
+    pub(super) fn revoke_other_sessions(&mut self, name: &Text, keep: Option<TokenId>) {
         self.passes.retain(|id, token| {
             token.kind != TokenKind::Session || token.name != *name || Some(*id) == keep
         });
-        Ok(CommandReply::Done)
     }
 
     /// Adds a token and prunes the expired ones. The control log has no clock, so the token's time

@@ -3,6 +3,7 @@
 use super::access::{AccessToken, TokenId, TokenKind};
 use super::audit::AuditEntry;
 use super::limits::{MAX_AUDIT_ENTRIES, MAX_SESSIONS_PER_USER};
+use super::second_factors::{SecondFactor, SecondFactorChange, TotpKey, VerifiedCode};
 use super::snapshot::{FORMAT_BASE, FORMAT_WITH_SCOPES};
 use super::*;
 use crate::roles::Role;
@@ -229,4 +230,37 @@ fn default_filter_needs_a_user_and_nodes_that_know_it() {
     let command = set_filter("nobody", "tag:phishing");
     assert_eq!(command.feature().level(), FeatureLevel(5));
     assert!(run(&mut with_bob(), command).rejection().is_some());
+}
+
+fn with_second_factor() -> ControlLog {
+    let mut log = with_bob();
+    let recovery_codes = [TokenId([7; 32])].into();
+    let factor = Box::new(SecondFactor { key: TotpKey([1; 20]), last_step: 5, recovery_codes });
+    let add = SecondFactorChange::Add { user: "bob".into(), factor, keep: None };
+    assert_eq!(run(&mut log, Command::ChangeSecondFactor(add)), CommandReply::Done);
+    log
+}
+
+fn is_redeemed(log: &mut ControlLog, code: VerifiedCode) -> bool {
+    let redeem = SecondFactorChange::Redeem { user: "bob".into(), code };
+    run(log, Command::ChangeSecondFactor(redeem)) == CommandReply::Done
+}
+
+#[test]
+fn code_of_a_second_factor_works_once_even_across_a_snapshot() {
+    let mut log = with_second_factor();
+    let codes = [VerifiedCode::Totp { step: 7 }, VerifiedCode::Recovery(TokenId([7; 32]))];
+    assert_eq!(codes.map(|code| is_redeemed(&mut log, code)), [true, true]);
+
+    let mut restored = ControlLog::decode(&log.encode().unwrap()).unwrap();
+    assert_eq!(codes.map(|code| is_redeemed(&mut restored, code)), [false, false]);
+    let steps = [6, 8].map(|step| is_redeemed(&mut restored, VerifiedCode::Totp { step }));
+    assert_eq!(steps, [false, true]);
+}
+
+#[test]
+fn second_factor_ends_with_its_user() {
+    let mut log = with_second_factor();
+    run(&mut log, Command::RemoveUser("bob".into()));
+    assert_eq!(log.second_factors().of("bob"), None);
 }

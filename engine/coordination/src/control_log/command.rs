@@ -5,6 +5,7 @@ use super::GcFloor;
 use super::access::{AccessToken, TokenId};
 use super::approvals::ApprovalId;
 use super::audit::AuditEntry;
+use super::second_factors::SecondFactorChange;
 use super::sites::SiteSettings;
 use super::tenants::{NestedCommand, TenantSettings};
 use crate::control_log::features::FeatureLevel;
@@ -191,4 +192,6 @@ pub enum Command {
     ReplaceToken { old: TokenId, id: TokenId, pass: Box<AccessToken> },
     /// Sets or clears the search with which a user's list of incidents starts.
     SetDefaultFilter { user: Text, filter: Option<Text> },
+    /// Adds, uses or removes a second factor, or sets whether one is required.
+    ChangeSecondFactor(SecondFactorChange),
 }

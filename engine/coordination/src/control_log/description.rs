@@ -166,6 +166,7 @@ impl Command {
             Self::SetDefaultFilter { .. } => {
                 tenant("SetDefaultFilter", Feature::DefaultFilters, People)
             }
+            Self::ChangeSecondFactor(_) => tenant("SecondFactor", Feature::SecondFactors, People),
         }
     }
 }
@@ -210,7 +211,7 @@ mod tests {
         RehomeWorkload Bar Unbar RaiseFloor AddException RemoveException PutPerson RemovePerson \
         SetPassword AddPass EndPass UseLink Note PutDocument PutPersonIn AddPassIn PutRun \
         RaiseLevel AddSite UpdateSite RemoveSite BindKey Privacy PutTenant RemoveTenant InTenant \
-        Revoke ReplacePass SetDefaultFilter";
+        Revoke ReplacePass SetDefaultFilter SecondFactor";
 
     /// Decodes the variant at `position`, with fields that are all zero or empty.
     fn command_at(position: u32) -> Option<Command> {

@@ -99,6 +99,7 @@ pub enum Feature {
     Subscriptions,
     LinkedDivisions,
     DefaultFilters,
+    SecondFactors,
 }
 
 impl Feature {
@@ -154,6 +155,7 @@ impl Feature {
             | Self::Collectors
             | Self::LinkedDivisions
             | Self::DefaultFilters
+            | Self::SecondFactors
             | Self::Subscriptions => 5,
         })
     }
@@ -219,6 +221,7 @@ impl fmt::Display for Feature {
             Self::LinkedDivisions => "correlation across divisions",
             Self::Subscriptions => "subscriptions",
             Self::DefaultFilters => "default filters",
+            Self::SecondFactors => "second factors",
             Self::ManyUsers => "more than 256 users",
         })
     }

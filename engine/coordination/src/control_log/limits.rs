@@ -1,4 +1,4 @@
-//! Control log limits. Together they keep the state under 46 MiB of the codec's 64 MiB, so a
+//! Control log limits. Together they keep the state under 47 MiB of the codec's 64 MiB, so a
 //! snapshot always fits. Each tenant has these limits, and a frame of its own in the snapshot.
 
 /// Number of shards, fixed for the cluster's lifetime. An entity's shard is its hash modulo this
@@ -116,6 +116,9 @@ pub const LEGACY_MAX_USERS: usize = 256;
 
 /// Maximum size of a user's default filter: a search with a dozen terms.
 pub const MAX_DEFAULT_FILTER_BYTES: usize = 256;
+
+/// The recovery codes of a second factor.
+pub const MAX_RECOVERY_CODES: usize = 10;
 
 /// Maximum sessions per user, for browsers on several machines. The oldest is evicted.
 pub const MAX_SESSIONS_PER_USER: usize = 8;

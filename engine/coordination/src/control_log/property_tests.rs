@@ -362,6 +362,7 @@ fn largest_state_fits_in_snapshot() {
     let passes = MAX_USERS * MAX_SESSIONS_PER_USER + MAX_SIGN_IN_LINKS + MAX_API_KEYS;
     let access = MAX_USERS * (MAX_NAME_BYTES + MAX_PASSWORD_HASH_BYTES + 32)
         + MAX_USERS * (MAX_NAME_BYTES + MAX_DEFAULT_FILTER_BYTES + 16)
+        + MAX_USERS * (MAX_NAME_BYTES + MAX_RECOVERY_CODES * 32 + 48)
         + passes * (2 * MAX_NAME_BYTES + 72);
     let audit = MAX_AUDIT_ENTRIES * (MAX_AUDIT_ENTRY_BYTES + MAX_NAME_BYTES + 64);
     let runs = MAX_STORED_RUNS * (MAX_NAME_BYTES + 32)
@@ -370,5 +371,5 @@ fn largest_state_fits_in_snapshot() {
         + MAX_OUTCOMES * (MAX_OUTCOME_BYTES + 8);
     let settings = playbooks + keys + flags + exceptions + documents + access + audit + runs;
     let all = replies + approvals + bundles + settings + small + nodes;
-    assert!(all < 46 << 20, "{all} bytes");
+    assert!(all < 47 << 20, "{all} bytes");
 }

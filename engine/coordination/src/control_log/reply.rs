@@ -64,6 +64,7 @@ pub enum ObjectKind {
     Hold,
     Tenant,
     DefaultFilter,
+    SecondFactor,
 }
 
 impl std::fmt::Display for ObjectKind {
@@ -95,6 +96,7 @@ impl std::fmt::Display for ObjectKind {
             Self::Hold => "legal hold",
             Self::Tenant => "tenant",
             Self::DefaultFilter => "default filter",
+            Self::SecondFactor => "second factor",
         })
     }
 }
@@ -182,6 +184,8 @@ pub enum Rejection {
     NotLimitable(crate::roles::Role),
     #[error("{0}")]
     InvalidTenant(Text),
+    #[error("this code has already been used; wait for the next one")]
+    CodeUsed,
 }
 
 /// Returns the unit of a size limit. Quorums and shards are plain numbers. `Region` has no unit

@@ -7,6 +7,7 @@
 //! the cluster's feature level. Each tenant has a control log nested in the default tenant's.
 
 use super::clients::ReplyCache;
+use super::second_factors::SecondFactors;
 use super::tenants::{Tenant, TenantSettings};
 use super::{
     Approvals, Bundles, ClusterSettings, ControlLog, Exceptions, Nodes, Playbooks, Preferences,
@@ -28,6 +29,7 @@ pub(super) const FORMAT_WITH_SITES: u8 = 8;
 pub(super) const FORMAT_WITH_PRIVACY: u8 = 9;
 pub(super) const FORMAT_WITH_REVOCATIONS: u8 = 11;
 pub(super) const FORMAT_WITH_PREFERENCES: u8 = 12;
+pub(super) const FORMAT_WITH_SECOND_FACTORS: u8 = 13;
 
 /// A [`TenantIndex`], then the snapshots that it lists. The codec's limit applies to each of them.
 const FORMAT_WITH_TENANTS: u8 = 10;
@@ -104,7 +106,11 @@ impl ControlLog {
 
     /// Encodes the log without its tenants, in the oldest writable format that can hold it.
     fn encode_own(&self) -> Result<Vec<u8>, Error> {
-        Ok(if self.preferences != Preferences::default() {
+        Ok(if self.second_factors != SecondFactors::default() {
+            let parts = (self, &self.reach, &self.runs, self.level, &self.sites, &self.privacy);
+            let later = (&self.revocations, &self.preferences, &self.second_factors);
+            codec::encode(FORMAT_WITH_SECOND_FACTORS, &(parts, later))?
+        } else if self.preferences != Preferences::default() {
             let parts = (self, &self.reach, &self.runs, self.level, &self.sites, &self.privacy);
             codec::encode(FORMAT_WITH_PREFERENCES, &(parts, &self.revocations, &self.preferences))?
         } else if self.revocations != Revocations::default() {
@@ -178,11 +184,35 @@ impl ControlLog {
                     codec::decode(FORMAT_WITH_REVOCATIONS, bytes)?;
                 Self { reach, runs, level, sites, privacy, revocations, ..log }
             }
-            // The codec rejects an unknown format here.
-            _ => {
+            Some(FORMAT_WITH_PREFERENCES) => {
                 let (log, reach, runs, level, sites, privacy, revocations, preferences) =
                     codec::decode(FORMAT_WITH_PREFERENCES, bytes)?;
                 Self { reach, runs, level, sites, privacy, revocations, preferences, ..log }
+            }
+            // The codec rejects an unknown format here.
+            _ => {
+                let (
+                    log,
+                    reach,
+                    runs,
+                    level,
+                    sites,
+                    privacy,
+                    revocations,
+                    preferences,
+                    second_factors,
+                ) = codec::decode(FORMAT_WITH_SECOND_FACTORS, bytes)?;
+                Self {
+                    reach,
+                    runs,
+                    level,
+                    sites,
+                    privacy,
+                    revocations,
+                    preferences,
+                    second_factors,
+                    ..log
+                }
             }
         })
     }

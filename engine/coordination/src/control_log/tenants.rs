@@ -228,6 +228,10 @@ impl ControlLog {
         // The token is not the tenant's own, so it may be the session of a guest.
         let provider_user =
             self.authenticate(id, now).filter(|caller| caller.kind == Some(TokenKind::Session))?;
+        let is_required = self.second_factors.is_required() || log.second_factors.is_required();
+        if is_required && self.has_only_password(&provider_user.name) {
+            return None;
+        }
         let name = guest_name(&provider_user.name);
         let guest = log.access.users().get(&name).filter(|user| !user.locked)?;
         if self.is_grant_ambiguous(&provider_user.name, guest.since) {

@@ -7,6 +7,7 @@ use super::client::unexpected;
 use super::{ClusterClient, CommitOutcome, Error};
 use cluster::control::{ControlRequest, ControlResponse};
 use coordination::control_log::access::{AccessControl, AccessToken, TokenId, TokenKind};
+use coordination::control_log::second_factors::SecondFactorChange;
 use coordination::control_log::{Command, RegionScopes, audit};
 use coordination::roles::Role;
 use domain::{Text, Timestamp};
@@ -140,6 +141,11 @@ impl ClusterClient {
         let role = user.role;
         let now = wall();
         self.propose(Command::PutUser { name: name.into(), role, locked, now }).await
+    }
+
+    /// Sets whether every account with a password must have a second factor.
+    pub async fn require_second_factor(&self, is_required: bool) -> Result<CommitOutcome, Error> {
+        self.propose(Command::ChangeSecondFactor(SecondFactorChange::Require(is_required))).await
     }
 
     /// Returns the audit entries after number `after` that the control log still retains, and the

@@ -280,6 +280,13 @@ fn describe_access(route: Route<'_>, fields: &Value) -> Option<String> {
     let role = field(fields, "role");
     Some(match route {
         ("PUT", ["me", "password"]) => "set a password".into(),
+        ("POST", ["me", "second-factor"]) => "create a key for a second factor".into(),
+        ("PUT", ["me", "second-factor"]) => "add a second factor".into(),
+        ("DELETE", ["me", "second-factor"]) => "remove a second factor".into(),
+        ("PUT", ["second-factor"]) if fields["required"] == true => {
+            "require a second factor".into()
+        }
+        ("PUT", ["second-factor"]) => "stop requiring a second factor".into(),
         ("DELETE", ["sessions", "current"]) => "sign out".into(),
         ("POST", ["links"]) => format!("invite {name} (role {role}, if the user is new)"),
         ("POST", ["keys"]) => format!("create API key {name} with role {role}"),

@@ -168,6 +168,8 @@ fn describe_body(request: &Parts, body: &[u8]) -> String {
         "event omitted".into()
     } else if path == super::preferences::PATH {
         "filter omitted".into()
+    } else if path.ends_with("/me/second-factor") {
+        "secrets redacted".into()
     } else if path.ends_with("/password") {
         "password redacted".into()
     } else if let Some(detail) = super::integrations::audit_detail(path, body) {

@@ -4,7 +4,7 @@
 //! Three limits apply on top of a role's permissions. Only the *provider*, which is the default
 //! tenant, may change the cluster itself. A caller with a *region scope* may change only those
 //! regions. A *pseudonymous* role sees stand-ins for all names, and may use only the routes made
-//! for it.
+//! for it. A user who lacks a required second factor may only add one.
 //!
 //! Audit entries go to the control log, which needs a quorum. Without one, `WithoutQuorum::Spool`
 //! keeps the entry on this node's disk and lets the request proceed, whereas `Fail` refuses it.
@@ -111,7 +111,10 @@ pub async fn authorize(
     };
 
     guard.state.refresh_issuer_keys(request.headers()).await;
-    let caller = guard.state.authenticate(request.headers())?;
+    let caller = guard.state.authenticate_any_factor(request.headers())?;
+    if guard.state.needs_second_factor(&caller)? && !path.as_deref().is_some_and(is_enrollment) {
+        return refuse_without_second_factor(request.uri().path());
+    }
     // This protects the connection from eviction when the server is at its limit.
     if let Some(connection) = request.extensions().get::<AuthenticatedFlag>() {
         connection.set();
@@ -168,6 +171,31 @@ fn fingerprint(parts: &Parts, body: &[u8]) -> Fingerprint {
     *hasher.finalize().as_bytes()
 }
 
+/// The console's page on which a user adds a second factor.
+pub const SECOND_FACTOR_PAGE: &str = "/second-factor";
+
+/// Returns whether a user who lacks a required second factor may use a route.
+fn is_enrollment(route: &str) -> bool {
+    [SECOND_FACTOR_PAGE, "/api/v1/me/second-factor", "/api/v1/me", "/api/v1/sessions/current"]
+        .contains(&route)
+}
+
+fn second_factor_required() -> Problem {
+    Problem::forbidden(format!("a second factor is required; add one at {SECOND_FACTOR_PAGE}"))
+}
+
+/// Sends a browser to the page that adds a second factor, and a program 403.
+fn refuse_without_second_factor(path: &str) -> Result<Response, Problem> {
+    if !is_for_programs(path) {
+        return Ok(axum::response::Redirect::to(SECOND_FACTOR_PAGE).into_response());
+    }
+    Err(second_factor_required())
+}
+
+fn is_for_programs(path: &str) -> bool {
+    path.starts_with("/api/") || path == "/metrics"
+}
+
 /// The console's only page for roles that are limited to pseudonyms.
 pub const PSEUDONYMS_PAGE: &str = "/pseudonyms";
 
@@ -175,13 +203,13 @@ pub const PSEUDONYMS_PAGE: &str = "/pseudonyms";
 /// it.
 fn shows_no_names(route: &str) -> bool {
     route.starts_with("/api/v1/pseudonyms/")
-        || [PSEUDONYMS_PAGE, "/api/v1/me", "/api/v1/me/password", "/api/v1/sessions/current"]
-            .contains(&route)
+        || [PSEUDONYMS_PAGE, "/api/v1/me/password"].contains(&route)
+        || is_enrollment(route)
 }
 
 /// Refuses a route that shows names: a browser is sent to its only page, and a program gets 403.
 fn refuse_pseudonymous(caller: &AuthenticatedCaller, path: &str) -> Result<Response, Problem> {
-    if !path.starts_with("/api/") && path != "/metrics" {
+    if !is_for_programs(path) {
         return Ok(axum::response::Redirect::to(PSEUDONYMS_PAGE).into_response());
     }
     Err(Problem::forbidden(format!(
@@ -419,7 +447,10 @@ impl StreamCredentials {
             Self::Other(headers) => return api.can_read(headers),
         };
         let caller = api.control.authenticate(id, api.clock.wall());
-        caller.ok().flatten().is_some_and(|caller| api.may_read_names(caller.role))
+        let may_read = |caller: AuthenticatedCaller| {
+            api.may_read_names(caller.role) && matches!(api.needs_second_factor(&caller), Ok(false))
+        };
+        caller.ok().flatten().is_some_and(may_read)
     }
 }
 
@@ -460,8 +491,22 @@ impl ApiState {
     /// Authenticates a request.
     ///
     /// # Errors
-    /// Returns 401 if the credentials are missing or invalid, and 503 if the node cannot tell.
+    /// Returns 401 if the credentials are missing or invalid, 403 if the user lacks a required
+    /// second factor, and 503 if the node cannot tell.
     pub fn authenticate(&self, headers: &HeaderMap) -> Result<AuthenticatedCaller, Problem> {
+        let caller = self.authenticate_any_factor(headers)?;
+        if self.needs_second_factor(&caller)? { Err(second_factor_required()) } else { Ok(caller) }
+    }
+
+    fn needs_second_factor(&self, caller: &AuthenticatedCaller) -> Result<bool, Problem> {
+        self.control.read(|log| log.needs_second_factor(caller))
+    }
+
+    /// Like [`Self::authenticate`], but also admits a user who lacks a required second factor.
+    pub fn authenticate_any_factor(
+        &self,
+        headers: &HeaderMap,
+    ) -> Result<AuthenticatedCaller, Problem> {
         let caller = self.identify(headers)?;
         let name = &caller.name;
         if tokens::is_oidc_user(name)

@@ -59,6 +59,7 @@ mod risk_routes;
 mod routes;
 mod rules;
 mod saved_searches;
+pub mod second_factor;
 mod sessions;
 mod shippers;
 mod sites;
@@ -69,7 +70,7 @@ mod tenants;
 mod trends;
 mod upload;
 
-pub use http_server::{assets, body, limits, openapi, problem};
+pub use http_server::{assets, body, limits, one_time_codes, openapi, problem};
 
 use crate::oidc::{issuer, tokens};
 use ::notify::Notifier;

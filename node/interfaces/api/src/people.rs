@@ -31,6 +31,8 @@ pub struct UserView {
     locked: bool,
     /// Whether the user has set a password.
     has_password: bool,
+    /// Whether the user has a second factor.
+    has_second_factor: bool,
     /// The time at which the account was created.
     since: String,
     /// The regions in which the user may make changes. Empty means all.
@@ -38,14 +40,15 @@ pub struct UserView {
 }
 
 impl UserView {
-    fn new(name: &Text, user: &User, scopes: &RegionScopes) -> Self {
+    fn new(name: &Text, user: &User, log: &ControlLog) -> Self {
         Self {
             name: name.to_string(),
             role: user.role,
             locked: user.locked,
             has_password: user.password.is_some(),
+            has_second_factor: log.second_factors().of(name).is_some(),
             since: time(user.since),
-            regions: to_strings(&scopes.for_user(name)),
+            regions: to_strings(&log.region_scopes().for_user(name)),
         }
     }
 }
@@ -175,7 +178,7 @@ impl KeyView {
 pub async fn people(api: SharedState) -> Result<Json<Vec<UserView>>, Problem> {
     let all = api.control.read(|log| {
         let users = log.access().users().iter();
-        users.map(|(name, user)| UserView::new(name, user, log.region_scopes())).collect()
+        users.map(|(name, user)| UserView::new(name, user, log)).collect()
     });
     Ok(Json(all?))
 }

@@ -52,6 +52,7 @@ fn standalone_routes() -> OpenApiRouter<Arc<ApiState>> {
         .routes(routes!(socket::socket))
         .routes(routes!(super::report_route::report))
         .merge(super::preferences::routes())
+        .merge(super::second_factor::routes())
         .merge(super::risk_routes::routes())
         .merge(super::incident_routes::routes())
 }

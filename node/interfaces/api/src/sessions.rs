@@ -12,11 +12,11 @@ use axum::http::StatusCode;
 use axum::http::header::{HeaderMap, SET_COOKIE};
 use axum::response::{AppendHeaders, IntoResponse};
 use axum::{Extension, Json};
+use coordination::control_log::Command;
 use coordination::control_log::access::{AuthenticatedCaller, TokenId, TokenKind};
 use coordination::control_log::tenants::GUEST_SUFFIX;
-use coordination::control_log::{Command, ControlLog};
 use coordination::roles::{Permission, Role};
-use domain::{Text, Timestamp};
+use domain::Text;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -37,6 +37,8 @@ pub enum SignInRequest {
         name: String,
         /// The user's password.
         password: String,
+        /// A code from the authenticator app, or a recovery code, if the user has a second factor.
+        one_time_code: Option<String>,
     },
     /// The parameters of the issuer's redirect after `GET /api/v1/openid`.
     Code {
@@ -72,19 +74,71 @@ pub struct Password {
     current_password: Option<String>,
 }
 
-/// The time during which a session started from a link may reset a forgotten password. After that,
-/// a stolen or unattended session cannot take over the account.
+/// The time during which a session started from a link may replace a forgotten password or a lost
+/// second factor. After that, a stolen or unattended session cannot take over the account.
 const RESET_WINDOW_SECS: f64 = 15.0 * 60.0;
 
 /// The creator recorded for password sessions. A session from a link records the link's creator.
 const BY_PASSWORD: &str = "(password)";
 
-/// Returns the hash of the password that the session's holder must provide to set a new one. None
-/// is needed if the user has no password, or has just signed in by a link.
-fn required_password(log: &ControlLog, session: &TokenId, now: Timestamp) -> Option<Text> {
-    let session = log.access().tokens().get(session)?;
-    let is_reset = *session.by != *BY_PASSWORD && now.since(session.since) < RESET_WINDOW_SECS;
-    log.access().users().get(&session.name)?.password.clone().filter(|_| !is_reset)
+/// The browser session of a local account, in which its user changes their own credentials.
+pub(super) struct LocalSession {
+    pub user: Text,
+    pub id: TokenId,
+}
+
+impl LocalSession {
+    /// Returns 409 for any other caller. `credential` names what they cannot have.
+    pub fn of(
+        api: &ApiState,
+        caller: AuthenticatedCaller,
+        headers: &HeaderMap,
+        credential: &str,
+    ) -> Result<Self, Problem> {
+        let secret = extract_secret(headers, &api.cookie);
+        let Some(secret) = secret.filter(|_| caller.kind == Some(TokenKind::Session)) else {
+            let detail = format!("setting {credential} requires a browser session");
+            return Err(Problem::conflict(detail));
+        };
+        if tokens::is_oidc_user(&caller.name) {
+            return Err(Problem::conflict(format!(
+                "OIDC users cannot set {credential} here; change it at your identity provider"
+            )));
+        }
+        Ok(Self { user: caller.name, id: TokenId::from_secret(secret.as_bytes()) })
+    }
+
+    /// Returns whether the user has just signed in by a link, which an administrator has issued.
+    pub fn may_reset(&self, api: &ApiState) -> Result<bool, Problem> {
+        let now = api.clock.wall();
+        api.control.read(|log| {
+            log.access().tokens().get(&self.id).is_some_and(|session| {
+                *session.by != *BY_PASSWORD && now.since(session.since) < RESET_WINDOW_SECS
+            })
+        })
+    }
+
+    /// Returns 403 unless `given` is the user's password. None is needed if the user has no
+    /// password, or [may reset](Self::may_reset) it.
+    pub async fn check_current_password(
+        &self,
+        api: &ApiState,
+        given: Option<String>,
+    ) -> Result<(), Problem> {
+        let hash =
+            api.control.read(|log| log.access().users().get(&self.user)?.password.clone())?;
+        if hash.is_none() || self.may_reset(api)? {
+            return Ok(());
+        }
+
+        api.sign_in_limits.acquire(&self.user)?;
+        if !api.passwords.verify(given.unwrap_or_default(), hash).await? {
+            let detail = "the current password is missing or incorrect; if you forgot it, ask an \
+                          administrator for a new sign-in link";
+            return Err(Problem::forbidden(detail));
+        }
+        Ok(())
+    }
 }
 
 fn current_user(caller: &AuthenticatedCaller) -> CurrentUser {
@@ -190,8 +244,12 @@ async fn start_session(
             cookies.push((SET_COOKIE, build_cookie(api, &api.login_cookie_name(), "", 0.0)));
             (OIDC_SESSION_TTL_SECS, session)
         }
-        SignInRequest::Password { name, password } => {
+        SignInRequest::Password { name, password, one_time_code } => {
             check_password(api, &name, password).await?;
+            if !api.redeem_code(&name, &one_time_code.unwrap_or_default()).await? {
+                let detail = "enter the current code of your authenticator app, or a recovery code";
+                return Err(Problem::unauthorized(detail));
+            }
             let session =
                 issue_token(TokenKind::Session, &name, Role::Viewer, BY_PASSWORD, SESSION_TTL_SECS);
             (SESSION_TTL_SECS, session)
@@ -272,29 +330,11 @@ pub async fn set_password(
     headers: HeaderMap,
     Json(Object(request)): Json<Object<Password>>,
 ) -> Result<StatusCode, Problem> {
-    if caller.kind != Some(TokenKind::Session) {
-        return Err(Problem::conflict("setting a password requires a browser session"));
-    }
-    if tokens::is_oidc_user(&caller.name) {
-        let detail = "OIDC users cannot set a local password; change it at your identity provider";
-        return Err(Problem::conflict(detail));
-    }
+    let session = LocalSession::of(&api, caller, &headers, "a password")?;
+    session.check_current_password(&api, request.current_password).await?;
 
-    // The caller's own session is the only one that survives the change.
-    let keep =
-        extract_secret(&headers, &api.cookie).map(|secret| TokenId::from_secret(secret.as_bytes()));
-    let required = api.control.read(|log| required_password(log, &keep?, api.clock.wall()))?;
-    if required.is_some() {
-        api.sign_in_limits.acquire(&caller.name)?;
-        if !api.passwords.verify(request.current_password.unwrap_or_default(), required).await? {
-            let detail = "the current password is missing or incorrect; if you forgot it, ask an \
-                          administrator for a new sign-in link";
-            return Err(Problem::forbidden(detail));
-        }
-    }
-
-    let name = caller.name;
     let hash = api.passwords.hash(request.password).await?;
-    api.control.propose(Command::SetPassword { name, hash, keep }).await?;
+    let LocalSession { user: name, id } = session;
+    api.control.propose(Command::SetPassword { name, hash, keep: Some(id) }).await?;
     Ok(StatusCode::NO_CONTENT)
 }

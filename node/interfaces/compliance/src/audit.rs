@@ -36,7 +36,9 @@ fn topic(line: &AuditLine) -> Option<Topic> {
         | "ExportEvidence" | "ExportTimeline" => Some(Topic::DataRequests),
         "people" | "keys" | "links" | "barred" | "me" | "PutPerson" | "PutPersonIn"
         | "RemovePerson" | "SetPassword" | "AddPass" | "AddPassIn" | "EndPass" | "BindKey"
-        | "ReplacePass" | "Bar" | "Unbar" => Some(Topic::AccessChanges),
+        | "ReplacePass" | "SecondFactor" | "second-factor" | "Bar" | "Unbar" => {
+            Some(Topic::AccessChanges)
+        }
         "findings" | "incidents" | "bulk-operations" | "sessions" | "openid" | "Handle"
         | "ChangeIncident" => None,
         _ => Some(Topic::RuleChanges),

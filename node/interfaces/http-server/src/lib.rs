@@ -12,6 +12,7 @@ pub mod cursor;
 pub mod hub;
 pub mod idempotency;
 pub mod limits;
+pub mod one_time_codes;
 pub mod openapi;
 pub mod passwords;
 pub mod problem;

@@ -131,3 +131,10 @@ pub const CONVERGENCE_TIME: Duration = Duration::from_secs(15);
 
 /// The size limit for all cached responses together.
 pub const MAX_CACHE_BYTES: usize = 32 << 20;
+
+/// The rate limit on one user's one-time codes, from all clients together. At this rate, guessing a
+/// code takes years.
+pub const CODE_ATTEMPTS_PER_SECOND: f64 = 1.0 / 300.0;
+
+/// The burst size for one-time codes.
+pub const CODE_ATTEMPT_BURST: f64 = 10.0;

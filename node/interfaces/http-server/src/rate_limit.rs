@@ -1,7 +1,10 @@
 //! Token-bucket rate limits.
 
 use super::client::Client;
-use super::limits::{MAX_CALLERS, PASSWORD_ATTEMPT_BURST, PASSWORD_ATTEMPTS_PER_SECOND};
+use super::limits::{
+    CODE_ATTEMPT_BURST, CODE_ATTEMPTS_PER_SECOND, MAX_CALLERS, PASSWORD_ATTEMPT_BURST,
+    PASSWORD_ATTEMPTS_PER_SECOND,
+};
 use super::problem::Problem;
 use actors::ports::Clock;
 use axum::http::StatusCode;
@@ -73,6 +76,8 @@ pub struct SignInLimits {
     by_client: RateLimiter,
     /// Slows down guessing from many addresses.
     by_user: RateLimiter,
+    /// Slows down the guessing of one-time codes by someone who knows the password.
+    codes: RateLimiter,
     /// Keeps failures from flooding the audit log.
     audited_failures: RateLimiter,
 }
@@ -87,6 +92,11 @@ impl SignInLimits {
             by_client_and_user: limiter(1.0),
             by_client: limiter(10.0),
             by_user: limiter(5.0),
+            codes: RateLimiter::new(
+                Arc::clone(clock),
+                CODE_ATTEMPTS_PER_SECOND,
+                CODE_ATTEMPT_BURST,
+            ),
             audited_failures: limiter(5.0),
         }
     }
@@ -97,6 +107,11 @@ impl SignInLimits {
         self.by_client.acquire(&client)?;
         self.by_client_and_user.acquire(&format!("{client} {user}"))?;
         self.by_user.acquire(user)
+    }
+
+    /// Admits an attempt at a user's one-time code, or returns 429.
+    pub fn acquire_code(&self, user: &str) -> Result<(), Problem> {
+        self.codes.acquire(user)
     }
 
     /// Returns whether another failed sign-in may be audited. All share one bucket, the empty key.

@@ -1,11 +1,11 @@
-//! The account page: the user's role, password and session.
+//! The account page: the user's role, password, second factor and session.
 
 use super::widgets::roles::write_access;
-use super::{Console, PageContent, PageRequest};
+use super::{Console, PageContent, PageRequest, second_factor};
 use api::is_oidc_user;
 use maud::{Markup, html};
 
-pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let name = request.user.clone().unwrap_or_default();
     let permissions = match write_access(request.role) {
         None => "You have read-only access.".to_owned(),
@@ -19,7 +19,11 @@ pub async fn page(_: &Console, request: &PageRequest) -> PageContent {
     };
 
     // OIDC users have no local password.
-    let left = if is_oidc_user(&name) { Vec::new() } else { vec![password_panel(&name)] };
+    let left = if is_oidc_user(&name) {
+        Vec::new()
+    } else {
+        vec![password_panel(&name), second_factor::panel(api, &name)]
+    };
     PageContent {
         title: "Account".into(),
         class: "incident",

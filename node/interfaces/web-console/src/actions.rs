@@ -14,10 +14,13 @@ use super::sign_in::{self, safe_redirect};
 use super::widgets::tenants;
 use super::widgets::{sign_in_url, url_encode};
 use super::{
-    finding_actions, incident_actions, response_actions, rules, saved_searches, user_actions,
+    finding_actions, incident_actions, response_actions, rules, saved_searches, second_factor,
+    user_actions,
 };
 use crate::Console;
 use api::PROBLEM_MEDIA_TYPE;
+use api::guard::SECOND_FACTOR_PAGE;
+use api::one_time_codes::parse_key;
 use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::http::header::{CONTENT_TYPE, COOKIE, HOST, HeaderMap, HeaderName, ORIGIN, SET_COOKIE};
@@ -94,8 +97,14 @@ pub async fn handle_form(
     headers: &HeaderMap,
     form: &Form,
 ) -> Response {
-    if action == "sign-in" {
-        return sign_in(api, routes, headers, form).await;
+    // These also serve a user who lacks a required second factor.
+    match action {
+        "sign-in" => return sign_in(api, routes, headers, form).await,
+        "add-second-factor" => return add_second_factor(api, routes, headers, form).await,
+        "sign-out" if api.authenticate_any_factor(headers).is_ok() => {
+            return sign_out(routes, headers, form).await;
+        }
+        _ => {}
     }
 
     let back = safe_redirect(form.get("back"));
@@ -103,11 +112,8 @@ pub async fn handle_form(
         return Redirect::to(&sign_in_url(back)).into_response();
     };
     // Some plans read findings directly, before the API has checked any permission.
-    if !api.can_read(headers) && action != "sign-out" {
+    if !api.can_read(headers) {
         return render_error(StatusCode::FORBIDDEN, "this role may not read findings");
-    }
-    if action == "sign-out" {
-        return sign_out(routes, headers, form).await;
     }
 
     let Plan { calls, message, mut undo } = match plan_action(api, &caller, action, form).await {
@@ -153,6 +159,8 @@ async fn plan_action(
 ) -> ActionPlan {
     match action {
         "password" => plan_password(form),
+        "remove-second-factor" => second_factor::plan_removal(form),
+        "require-second-factor" => second_factor::plan_policy(form),
         "undo" => match api.history.find(&caller.name, form.get("token").unwrap_or_default()) {
             Some(completed) => Ok(Plan {
                 calls: completed.undo,
@@ -284,6 +292,40 @@ async fn sign_out(routes: &ApiRouter, headers: &HeaderMap, form: &Form) -> Respo
         return refusal(status, &detail, headers, form);
     }
     with_cookies(&response, Redirect::to("/sign-in").into_response())
+}
+
+/// After a mistake, this shows the same key again, because the user's app already has it.
+async fn add_second_factor(
+    api: &Console,
+    routes: &ApiRouter,
+    headers: &HeaderMap,
+    form: &Form,
+) -> Response {
+    let Ok(caller) = api.authenticate_any_factor(headers) else {
+        return Redirect::to(&sign_in_url(SECOND_FACTOR_PAGE)).into_response();
+    };
+    // Otherwise another site could make the page show a key that it knows.
+    if let Err(problem) = api::guard::check_same_origin(headers) {
+        return problem.into_response();
+    }
+    let Some(key) = form.get("key").filter(|key| parse_key(key).is_some()) else {
+        return Redirect::to(SECOND_FACTOR_PAGE).into_response();
+    };
+
+    let body = json!({
+        "key": key,
+        "one_time_code": form.get("one_time_code").unwrap_or_default(),
+        "current_password": form.get("current"),
+    });
+    let response =
+        call_api(routes, headers, ApiCall::new("PUT", api::second_factor::PATH, body)).await;
+    let status = response.status();
+    if !status.is_success() {
+        let error = error_detail(response).await;
+        return (status, second_factor::key_page(api, headers, &caller.name, key, Some(&error)))
+            .into_response();
+    }
+    second_factor::recovery_page(api, headers, &json_body(response).await["recovery_codes"])
 }
 
 /// Passes the cookies that the API's `response` sets or deletes on to the browser.

@@ -57,6 +57,7 @@ mod rule_editor;
 mod rules;
 mod saved_searches;
 mod search;
+mod second_factor;
 mod sign_in;
 mod sites;
 mod sources;

@@ -2,7 +2,7 @@
 
 use super::actions::{self, ApiRouter};
 use super::forms::Form;
-use super::{Console, events, layout, live, pages, pseudonyms};
+use super::{Console, events, layout, live, pages, pseudonyms, second_factor};
 use crate::widgets::api_docs::render_docs;
 use api::Frontend;
 use api::body::read_body;
@@ -40,7 +40,12 @@ impl Frontend for Console {
         // Reading suffices even for the forms, because they call the API, which checks the
         // permission for each change or search.
         let forms = ["/rules", "/events"].map(|path| (path, "POST"));
-        let others = [(LIVE, "GET"), (EXPORT, "GET"), (PAGE_TIME, "POST")];
+        let others = [
+            (LIVE, "GET"),
+            (EXPORT, "GET"),
+            (PAGE_TIME, "POST"),
+            (guard::SECOND_FACTOR_PAGE, "GET"),
+        ];
         let pseudonyms = ["GET", "POST"].map(|method| (guard::PSEUDONYMS_PAGE, method));
         pages::PAGES
             .iter()
@@ -87,6 +92,7 @@ impl Frontend for Console {
             .route("/events", post(events::save_rule))
             .route("/rules", post(super::rule_editor::submit))
             .route(guard::PSEUDONYMS_PAGE, get(pseudonyms::page).post(pseudonyms::page))
+            .route(guard::SECOND_FACTOR_PAGE, get(second_factor::page))
             .route_layer(api)
             .route_layer(middleware::from_fn_with_state(guard, guard::authorize))
             .route_layer(middleware::from_fn(layout::handle_errors))

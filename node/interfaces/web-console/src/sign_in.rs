@@ -1,6 +1,7 @@
 //! The sign-in page.
 
 use super::layout::{bare_response, brand};
+use super::second_factor::code_field;
 use super::widgets::url_encode;
 use crate::Console;
 use axum::extract::State;
@@ -85,6 +86,7 @@ pub fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -
                     span { "Password" }
                     input name="password" type="password" autocomplete="current-password" required;
                 }
+                (code_field("One-time code, if you have a second factor", false))
                 @if let Some(error) = error { p.bad #told role="alert" { (error) } }
                 button.btn.main { "Sign in" }
                 @if api.oidc_client().is_ok() {

@@ -9,7 +9,7 @@
 
 use super::cluster_size::ClusterSize;
 use super::widgets::{error_panel, roles, time_tag, url_encode};
-use super::{Console, PageContent, PageRequest};
+use super::{Console, PageContent, PageRequest, second_factor};
 use api::is_oidc_user;
 use api::limits::KEY_DAYS;
 use coordination::control_log::ControlLog;
@@ -64,6 +64,7 @@ impl UsersView<'_> {
         if self.can_manage {
             left.push(self.token_list(TokenKind::Link, &self.tokens(TokenKind::Link)));
             right = vec![self.edit_panel(request.param("user")), self.invite(), self.new_key()];
+            right.push(second_factor::policy_panel(self.log.second_factors().is_required()));
         }
         left.push(self.token_list(TokenKind::Key, &keys));
         right.push(roles::panel());
@@ -94,7 +95,7 @@ impl UsersView<'_> {
                                 th scope="row" { b { (visible(name)) } }
                                 td { (user.role) }
                                 (self.regions_cell(&self.log.region_scopes().for_user(name)))
-                                td { (state(name, user)) }
+                                td { (state(name, user, self.log)) }
                                 td data-label="added" { (time_tag(user.since, self.now)) }
                                 td.r {
                                     @if self.can_manage {
@@ -333,7 +334,7 @@ fn region_list(regions: &BTreeSet<Text>) -> String {
     if names.is_empty() { "all regions".into() } else { visible(&names.join(", ")) }
 }
 
-fn state(name: &str, user: &User) -> Markup {
+fn state(name: &str, user: &User, log: &ControlLog) -> Markup {
     html! {
         @if user.locked {
             b.bad { "Locked" }
@@ -344,6 +345,8 @@ fn state(name: &str, user: &User) -> Markup {
                     ", single sign-on"
                 } @else if user.password.is_none() {
                     ", no password yet"
+                } @else if log.has_only_password(name) {
+                    ", no second factor"
                 }
             }
         }

@@ -4,6 +4,7 @@
 //! requested, such as `activate bundle 7`.
 
 use crate::control_log::access::{AccessToken, TokenKind};
+use crate::control_log::second_factors::SecondFactorChange;
 use crate::control_log::sites::SiteSettings;
 use crate::control_log::tenants::TenantSettings;
 use crate::control_log::{Command, PrivacyChange, REGION_FLAG_PREFIX, RESPONSES_STOPPED_FLAG};
@@ -51,6 +52,7 @@ pub(super) fn describe_command(command: &Command) -> String {
         Command::SetPassword { name, .. } => format!("set the password of user {name}"),
         // The filter is omitted, because it can be erased and the audit log cannot.
         Command::SetDefaultFilter { user, .. } => format!("set the default filter of user {user}"),
+        Command::ChangeSecondFactor(change) => describe_second_factor(change),
         Command::AddToken { id, pass } => format!("{} (ID {id})", describe_token(pass, None)),
         Command::AddScopedToken { id, pass, regions } => {
             format!("{} (ID {id})", describe_token(pass, Some(regions)))
@@ -145,6 +147,16 @@ fn describe_flag(name: &str, value: Option<&str>) -> String {
 }
 
 /// Describes the creation of an API key or of a sign-in link, which users know as an invitation.
+fn describe_second_factor(change: &SecondFactorChange) -> String {
+    match change {
+        SecondFactorChange::Add { user, .. } => format!("add a second factor for user {user}"),
+        SecondFactorChange::Remove { user } => format!("remove the second factor of user {user}"),
+        SecondFactorChange::Redeem { user, .. } => format!("use a one-time code of user {user}"),
+        SecondFactorChange::Require(true) => "require a second factor".into(),
+        SecondFactorChange::Require(false) => "stop requiring a second factor".into(),
+    }
+}
+
 fn describe_token(token: &AccessToken, regions: Option<&BTreeSet<Text>>) -> String {
     let AccessToken { name, role, .. } = token;
     let until = time(token.until);

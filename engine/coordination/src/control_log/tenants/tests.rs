@@ -1,5 +1,6 @@
 use super::*;
 use crate::control_log::access::AccessToken;
+use crate::control_log::second_factors::SecondFactorChange;
 use crate::roles::Role;
 use crate::test_bench::Bench;
 
@@ -130,6 +131,22 @@ fn users_with_one_guest_name_do_not_share_its_role() {
 
     let caller = |id| bench.log.authenticate_in(Some("acme"), &TokenId([id; 32]), now);
     assert_eq!([1, 2].map(|id| caller(id).map(|guest| guest.role)), [Some(Role::Admin), None]);
+}
+
+#[test]
+fn guest_with_only_a_password_cannot_enter_if_either_side_requires_a_second_factor() {
+    let require = || Command::ChangeSecondFactor(SecondFactorChange::Require(true));
+    for rule in [require(), require().in_tenant("acme")] {
+        let mut bench = bench();
+        bench.run(put_user("ann", Role::Viewer));
+        bench.run(put_user(&guest_name("ann"), Role::Admin).in_tenant("acme"));
+        bench.run(Command::SetPassword { name: "ann".into(), hash: "$h".into(), keep: None });
+        bench.run(add_token(1, TokenKind::Session, "ann"));
+        assert!(bench.log.authenticate_in(Some("acme"), &TokenId([1; 32]), NOW).is_some());
+
+        bench.run(rule);
+        assert_eq!(bench.log.authenticate_in(Some("acme"), &TokenId([1; 32]), NOW), None);
+    }
 }
 
 #[test]
