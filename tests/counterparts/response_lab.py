@@ -117,20 +117,27 @@ class BreakIn:
 
 
 class StolenKey:
-    """An IAM user's access key stops CloudTrail, and then keeps calling AWS."""
+    """An IAM user's access key stops CloudTrail, creates a key for another user, publishes a disk,
+    and then keeps calling AWS. It takes these three tactics to confirm an intrusion."""
 
     playbook = "deny in iam"
 
     def __init__(self, cloud: Cloud, number: int) -> None:
         self.entity = f"developer{number}"
         self.client = cloud.client(cloud.add_user(self.entity))
-        self.steps = ["StopLogging"]
+        self.steps = ["StopLogging", "CreateAccessKey", "ModifySnapshotAttribute"]
 
     def record(self, step: str) -> str:
+        service, parameters = {
+            "StopLogging": ("cloudtrail", {"name": "audit"}),
+            "CreateAccessKey": ("iam", {"userName": "backup"}),
+            "ModifySnapshotAttribute": ("ec2", {"createVolumePermission": {"add": {"items": [{"group": "all"}]}}}),
+        }[step]
         return json.dumps({
-            "eventTime": utc(time.time()), "eventSource": "cloudtrail.amazonaws.com", "eventName": step,
-            "sourceIPAddress": "198.51.100.9",
-            "userIdentity": {"type": "IAMUser", "arn": f"arn:aws:iam::123456789012:user/{self.entity}"},
+            "eventTime": utc(time.time()), "eventSource": f"{service}.amazonaws.com", "eventName": step,
+            "sourceIPAddress": "198.51.100.9", "requestParameters": parameters,
+            "userIdentity": {"type": "IAMUser", "userName": self.entity, "accessKeyId": f"key-of-{self.entity}",
+                             "arn": f"arn:aws:iam::123456789012:user/{self.entity}"},
         })
 
     def gets_through(self) -> bool:
