@@ -58,6 +58,23 @@ fn default_filter_applies_in_the_api_of_any_node_on_request() {
 }
 
 #[test]
+fn filter_finds_an_incident_that_is_more_severe_than_its_findings() {
+    let cluster = start_with_two_incidents();
+    let raised = cluster.get(0, "/api/v1/incidents?q=host:db1")[0]["id"].clone();
+    cluster.run(&format!("incidents severity {} critical", raised.as_str().unwrap()));
+    cluster.settle();
+
+    let ids = |query: &str| -> Vec<Value> {
+        let listed = cluster.get(2, &format!("/api/v1/incidents?q={query}"));
+        items(&listed).map(|incident| incident["id"].clone()).collect()
+    };
+    assert_eq!(ids("severity%3E%3Dhigh"), [raised]);
+    assert!(ids("severity%3E%3Dhigh+host:ws1").is_empty());
+    assert_eq!(ids("severity:medium").len(), 2, "the findings' own severity still matches");
+    assert!(cluster.run("incidents list --search severity>=high").contains("db1"));
+}
+
+#[test]
 fn api_key_cannot_reach_the_filter_of_its_namesake() {
     let cluster = Cluster::start();
     let name = cluster.get(0, "/api/v1/me")["name"].as_str().unwrap().to_owned();

@@ -22,7 +22,7 @@ use incidents::{IncidentList, IncidentRecord, finding_status};
 use ipnet::IpNet;
 use regex::Regex;
 use std::cell::{LazyCell, OnceCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use values::{Field, Values};
 
@@ -87,6 +87,8 @@ pub struct Query {
     condition: Option<Condition>,
     /// The text and the time from which it was parsed.
     source: Option<(String, Timestamp)>,
+    /// The severity of each finding's incident, if that counts as the finding's too.
+    inherited_severities: BTreeMap<FindingId, Severity>,
 }
 
 /// A finding that is being tested. Its values are listed when a test first needs them.
@@ -191,6 +193,18 @@ impl Query {
         }
     }
 
+    /// Lets a finding also match with the severity of its incident, which may exceed that of all
+    /// its findings. This is for queries that select incidents by their findings.
+    pub fn inherit_severities(&mut self, list: &IncidentList) {
+        if !self.tests.iter().any(|test| matches!(test, Test::Severity(_))) {
+            return;
+        }
+        for incident in &list.incidents {
+            let severity = incident.summary.severity;
+            self.inherited_severities.extend(incident.findings().map(|id| (id, severity)));
+        }
+    }
+
     /// Returns whether the query must be [resolved](Self::resolve) before it is used.
     pub fn needs_incidents(&self) -> bool {
         self.tests.iter().any(|test| {
@@ -211,7 +225,14 @@ impl Query {
 
     pub fn matches(&self, record: &ReplicatedFinding, filing: Option<&Filing>) -> bool {
         let finding = Candidate { record, filing, values: OnceCell::new() };
+        let holds_with = |inherited: &Severity| {
+            self.holds(|test| match test {
+                Test::Severity(severity) => severity == inherited,
+                _ => finding.passes(test),
+            })
+        };
         self.holds(|test| finding.passes(test))
+            || self.inherited_severities.get(&record.id).is_some_and(holds_with)
     }
 
     /// Tests an incident as a whole: each term may hold for another of its findings, and `NOT`

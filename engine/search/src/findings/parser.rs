@@ -155,6 +155,7 @@ impl Query {
             tests: parser.tests,
             condition: Some(condition),
             source: Some((text.into(), now)),
+            ..Self::default()
         })
     }
 

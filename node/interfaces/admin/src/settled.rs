@@ -44,7 +44,9 @@ impl FindingSource {
         list: Arc<IncidentList>,
     ) -> Result<Arc<IncidentList>, Error> {
         let includes_settled = selection.includes_closed();
-        selection.findings = self.matching_ids(search, includes_settled).await?;
+        let mut search = search.clone();
+        search.inherit_severities(&list);
+        selection.findings = self.matching_ids(&search, includes_settled).await?;
         if includes_settled { self.with_settled(list).await } else { Ok(list) }
     }
 
