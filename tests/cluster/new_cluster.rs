@@ -77,7 +77,7 @@ fn metrics_page_is_current() {
     for (name, help) in comments("# HELP ") {
         writeln!(page, "| `{name}` | {} | {} |", types[name], cell(help)).unwrap();
     }
-    check_page("metrics", &page);
+    check_page("reference/metrics", &page);
 }
 
 #[test]

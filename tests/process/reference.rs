@@ -44,7 +44,7 @@ fn cli_page_is_current() {
         .to_owned();
     describe_command(tempfile::tempdir().unwrap().path(), &[], &mut page);
     assert!(page.contains("### watchfire findings set") && page.contains("## watchfire detect"));
-    check_page("cli", &page);
+    check_page("lists/commands", &page);
 }
 
 #[test]

@@ -101,5 +101,5 @@ fn configuration_page_is_current() {
         writeln!(page, "\n## {heading}").unwrap();
         describe(&source, "", keys(&source, name).unwrap(), &mut page);
     }
-    check_page("configuration", &page);
+    check_page("reference/configuration", &page);
 }

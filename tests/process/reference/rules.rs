@@ -66,5 +66,5 @@ fn rules_page_is_current() {
         writeln!(page, "\n### {heading}\n\n{columns}").unwrap();
         page.extend(rules.iter().map(Rule::row));
     }
-    check_page("rules", &page);
+    check_page("lists/rules", &page);
 }
