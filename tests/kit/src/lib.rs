@@ -47,7 +47,11 @@ pub fn require_program(program: &str) {
 #[track_caller]
 pub fn data(name: &str) -> PathBuf {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data").join(name);
-    assert!(path.exists(), "this test needs the public data set ../shared/data/{name}");
+    assert!(
+        path.exists(),
+        "this test needs the public data set ../shared/data/{name}; \
+         \"Public data\" in benchmarks/README.md says where to download it"
+    );
     path
 }
 

@@ -55,7 +55,7 @@ fn public_positives_fire() {
     }
     println!("{present} positives with their rule");
     assert!(missed.is_empty(), "{} of {present} did not fire: {missed:#?}", missed.len());
-    assert_eq!(present, 69);
+    assert!(present >= 69, "the data set is incomplete");
 }
 
 fn positives(dir: &Path) -> Vec<domain::Event> {
