@@ -3,7 +3,7 @@
 use crate::support::cluster::Cluster;
 use crate::support::http::http_request;
 use crate::support::queries::items;
-use crate::support::session::{Session, between};
+use crate::support::session::{self, Session, between};
 use serde_json::Value;
 
 fn assert_hidden(cluster: &Cluster, admin: &Session, secret: &str) {
@@ -51,6 +51,9 @@ fn invited_user_signs_in_until_locked_or_removed() {
     admin.submit("user", &[("act", "set"), ("user", name), ("role", "viewer")]);
     admin.wait_for("/users", "<td>viewer</td><td>all regions</td><td><b class=\"bad\">Locked");
     admin.submit("user", &[("act", "unlock"), ("user", name)]);
+    cluster.settle();
+    ann.wait_until_signed_out();
+    let ann = Session::sign_in(cluster.port + 1, &session::invite(cluster.dir(), name, "viewer"));
     ann.wait_for("/me", "read-only access");
     admin.submit("user", &[("act", "remove"), ("user", name)]);
     ann.wait_until_signed_out();

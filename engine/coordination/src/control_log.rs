@@ -479,7 +479,23 @@ impl ControlLog {
 
     /// Changes users or tokens, then drops what belonged to the removed ones.
     fn on_access(&mut self, command: &Command) -> ApplyResult {
+        let is_locked = |log: &Self, name| log.access.users().get(name).is_some_and(|it| it.locked);
+        let user = match command {
+            Command::PutUser { name, .. } | Command::PutScopedUser { name, .. } => Some(name),
+            _ => None,
+        };
+        let was_locked = user.is_some_and(|name| is_locked(self, name));
+
         let reply = self.change_access(command);
+
+        // An unlock counts too, because a user whom an earlier release locked still has sessions.
+        if let Some(name) = user
+            && is_locked(self, name) != was_locked
+            && self.supports(Feature::LocksEndSessions)
+        {
+            self.access.revoke_other_sessions(name, None);
+        }
+
         self.reach.prune(&self.access);
         self.sites.prune(&self.access);
         self.preferences.prune(&self.access);

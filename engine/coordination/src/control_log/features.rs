@@ -100,6 +100,7 @@ pub enum Feature {
     LinkedDivisions,
     DefaultFilters,
     SecondFactors,
+    LocksEndSessions,
 }
 
 impl Feature {
@@ -156,6 +157,7 @@ impl Feature {
             | Self::LinkedDivisions
             | Self::DefaultFilters
             | Self::SecondFactors
+            | Self::LocksEndSessions
             | Self::Subscriptions => 5,
         })
     }
@@ -222,6 +224,7 @@ impl fmt::Display for Feature {
             Self::Subscriptions => "subscriptions",
             Self::DefaultFilters => "default filters",
             Self::SecondFactors => "second factors",
+            Self::LocksEndSessions => "locks that end sessions",
             Self::ManyUsers => "more than 256 users",
         })
     }
