@@ -84,6 +84,18 @@ fn every_match_has_a_row_in_order_and_the_incident_exports_the_same() {
 }
 
 #[test]
+fn event_that_matched_no_rule_is_not_called_a_match() {
+    let temp = tempfile::tempdir().unwrap();
+    let logs = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/logs");
+
+    output(temp.path(), &["detect", logs, "--no-state", "--timeline", "out.jsonl"]);
+
+    let rows = parse_rows(&fs::read_to_string(temp.path().join("out.jsonl")).unwrap());
+    let related = rows.iter().find(|row| row["rule"] == "Part of the same activity").unwrap();
+    assert_eq!(related["timestamp_desc"], "Related event");
+}
+
+#[test]
 fn export_names_the_events_beyond_the_stored_limit() {
     let temp = workspace((0..10_050).map(|n| process(n, "a.exe", "marked")));
     let rows = timeline(temp.path(), "--state state");

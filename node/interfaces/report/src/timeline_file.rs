@@ -3,7 +3,7 @@
 //! Timesketch requires the columns `datetime`, `timestamp_desc` and `message`.
 
 use domain::Timestamp;
-use domain::timeline::{MODEL_ALERT, Match};
+use domain::timeline::{Cause, MODEL_ALERT, Match, RELATED_EVENT};
 use formatting::{escape_controls, severity_key, spreadsheet_cell};
 use serde::{Deserialize, Serializer as _};
 use std::io::{self, Write};
@@ -80,7 +80,7 @@ impl TimelineFormat {
                 &parties.destination,
                 incident,
                 &finding,
-                if cause.title == MODEL_ALERT { "Model alert" } else { "Rule match" },
+                kind_of(cause),
                 &matched.log,
                 &line,
                 &matched.record,
@@ -129,5 +129,14 @@ fn format_time(time: Timestamp) -> String {
     match jiff::Timestamp::from_microsecond(time.micros()) {
         Ok(instant) => format!("{instant:.6}"),
         Err(_) => formatting::time(time),
+    }
+}
+
+/// Returns the value of the column `timestamp_desc`.
+fn kind_of(cause: &Cause) -> &'static str {
+    match cause.title.as_str() {
+        MODEL_ALERT => "Model alert",
+        RELATED_EVENT => "Related event",
+        _ => "Rule match",
     }
 }
