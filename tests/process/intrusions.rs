@@ -1,6 +1,6 @@
 //! Tests that `detect` tells break-ins from the internet's background, and from each other.
 
-use crate::support::command::{json, run};
+use crate::support::command::{json, run, run_line};
 use crate::support::logs::log_cleared;
 use crate::support::queries::items;
 use crate::support::scenarios::incidents::{Cli, string};
@@ -93,6 +93,17 @@ fn break_in_among_many_targets_is_not_lost() {
 
     let expected = format!("Critical: Attacker logged on as root from {OUTSIDE}");
     assert_eq!(headlines(&incidents(&log)), [expected]);
+}
+
+#[test]
+fn risk_names_a_break_in_by_its_logon_instead_of_its_guesses() {
+    let temp = tempfile::tempdir().unwrap();
+    std::fs::write(temp.path().join("auth.log"), break_in(0, "root", OUTSIDE)).unwrap();
+    run_line(temp.path(), "detect auth.log --state state");
+
+    let risk = run_line(temp.path(), "risk web1 --state state");
+
+    assert!(risk.contains("Successful logon after"), "{risk}");
 }
 
 #[test]

@@ -49,6 +49,7 @@ pub(crate) use escalation::may_be_step;
 pub use escalation::{Benign, Escalation, Escalations};
 pub use extent::Extent;
 pub use intrusions::Precedence;
+pub(crate) use text::worst_rule;
 
 use domain::entity::Entity;
 use domain::limits::{MAX_FINDING_INDICATORS, REPLICATED_INDICATORS};

@@ -135,7 +135,7 @@ fn about(entity: &Entity, predicate: &str) -> String {
 }
 
 /// Returns a finding's most severe rule. A custom rule is assumed to have set its severity.
-fn worst_rule(finding: &Finding) -> Option<&Text> {
+pub fn worst_rule(finding: &Finding) -> Option<&Text> {
     finding.rules.counts.keys().max_by_key(|title| {
         let rank = match pack::summary(title) {
             Some(rule) => (rule.level, rule.class == Some(finding.class)),

@@ -4,7 +4,7 @@
 
 use crate::grouping::parties::claims;
 use crate::grouping::subjects::Subjects;
-use crate::grouping::{Escalations, is_attempt};
+use crate::grouping::{Escalations, is_attempt, worst_rule};
 use crate::risk::score::{self, Evidence, HALF_LIFE_SECS, MAX_SCORE};
 use domain::entity::Entity;
 use domain::filing::{RISK_HORIZON_SECS, WeakSignal};
@@ -238,7 +238,7 @@ impl RiskIndex {
         let id = finding.id;
         let severity = escalations.severity(finding);
         let criticality = score::criticality(filings.get(&id));
-        let rule = finding.rules.counts.keys().next();
+        let rule = worst_rule(finding);
 
         // A benign finding ends before any time, so it never counts. Its entity is still listed,
         // with a score that has fallen.
