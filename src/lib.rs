@@ -222,7 +222,7 @@ enum Command {
     /// Check, print and create node configurations
     #[command(subcommand)]
     Config(config::ConfigCommand),
-    /// Back up and restore the state of a stopped node
+    /// Back up and restore the state of a node
     #[command(subcommand)]
     Backup(backup::BackupCommand),
     /// Encrypt a cluster's stored data, and rotate its keys

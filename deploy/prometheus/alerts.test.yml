@@ -120,7 +120,7 @@ tests:
           - exp_labels: { severity: warning, instance: eu-1 }
             exp_annotations:
               summary: 'The finding store on eu-1 is full'
-              description: 'New findings are dropped. Close triaged findings, or lower `retention_days`.'
+              description: 'New findings are dropped. Close triaged findings, or lower `retention.findings_days`.'
   - interval: 1m
     input_series:
       - { series: 'watchfire_losses_total{instance="eu-1", kind="finding_store_full"}', values: '0 0 5x15' }

@@ -82,7 +82,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The finding store on {{ $labels.instance }} is full"
-          description: New findings are dropped. Close triaged findings, or lower `retention_days`.
+          description: New findings are dropped. Close triaged findings, or lower `retention.findings_days`.
 
       - alert: WatchfireDataLoss
         expr: increase(watchfire_losses_total[15m]) > 0

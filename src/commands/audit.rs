@@ -19,7 +19,7 @@ use std::process::ExitCode;
 const AFTER_HELP: &str = "\
 API changes are logged before they are applied, with the user, action and content. Changes made with
 an operator certificate are logged afterwards. Entries form a hash chain, so that modified or
-missing entries are detected. The control log holds the latest 1,000 entries, and each node appends
+missing entries are detected. The control log holds the latest 1,024 entries, and each node appends
 all entries that it receives to audit.jsonl in its data directory, and moves older ones to the
 directory audit beside it.
 

@@ -89,7 +89,8 @@ pub struct Arguments {
     /// Acceptable rate of false positives from the event models: N/day, N/million (events) or N%
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
-    /// Acceptable false incidents from baselines and pretrained models, per 100 hosts per day
+    /// Acceptable false incidents from baselines, per 100 hosts per day. Each pretrained model may
+    /// add half as many
     #[arg(long, default_value_t, value_name = "N")]
     incident_budget: IncidentBudget,
     /// Let the models also report rare records without typed fields, such as syslog messages

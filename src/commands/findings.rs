@@ -25,7 +25,7 @@ const USERS_TIMEOUT: Duration = Duration::from_secs(8);
 const AFTER_HELP: &str = "\
 A finding records one kind of attack by or on one entity in one hour. Findings are replicated to all
 nodes, so any node can respond, even during a partition. Closed findings are deleted 30 days after
-their last change (`retention_days` under `[threats]` in node.toml); `cluster status --output json`
+their last change (`findings_days` under `[retention]` in node.toml); `cluster status --output json`
 counts them.
 
 Examples:

@@ -21,7 +21,7 @@ use std::path::PathBuf;
 const AFTER_HELP: &str = "\
 Reads plain text (one indicator per line, with comments), CSV (the column is detected), STIX 2.1
 bundles and MISP events, from files or directories. Input may be compressed or defanged (hxxp://,
-1.2.3[.]4). Private addresses, public resolvers, expired indicators and those with `to_ids: false`
+1.2.3[.]4). Private addresses, public resolvers, revoked indicators and those with `to_ids: false`
 are skipped. Lists in a cluster apply to all nodes immediately. Local lists apply to later runs of
 `detect`. At startup, a node also loads the lists in its data directory (`--state`) and those under
 `indicators` in its configuration.

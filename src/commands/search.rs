@@ -22,7 +22,8 @@ const AFTER_HELP: &str = "\
 A filter has terms such as user:ann, EventID=4688, Image:*\\cmd.exe, src_ip:10.0.0.0/8, duration>60,
 uri=~\"regex\" and \"any text\", joined by AND, OR and NOT.
 `host` is the machine that logged the event, and in a filter also its source or destination.
-Commands follow, each after a bar: table, sort, head, stats, where, count, top, rare and timeline.
+Commands follow, each after a bar: table, sort, head, dedup, stats, where, count, top, rare and
+timeline.
 
 Examples:
   watchfire search 'host:10.20.32.16 AND NOT dst_port:(53 OR 123) | count by dst_ip' --since 24h

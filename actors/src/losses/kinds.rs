@@ -87,7 +87,7 @@ losses! {
     FindingStoreCrowded, "finding_store_crowded",
         "findings merged into a `many sources` finding because the nearly full finding store \
          has too many findings for the same kind of attack or sender",
-        "close triaged findings, and lower `retention_days` to delete them sooner";
+        "close triaged findings, and lower `retention.findings_days` to delete them sooner";
     FindingExampleDropped, "finding_example_dropped",
         "events not stored as examples because their finding reached its limit of examples",
         "read the original log for that entity and hour";
@@ -98,7 +98,7 @@ losses! {
     // Findings
     FindingStoreFull, "finding_store_full",
         "findings or updates dropped because the finding store is full",
-        "close triaged findings, and lower `retention_days` to delete them sooner";
+        "close triaged findings, and lower `retention.findings_days` to delete them sooner";
     FindingReplicaInvalid, "finding_replica_invalid",
         "findings from other nodes that this node rejected as invalid",
         "the node's log has the reason; compare the nodes' releases and clocks";
@@ -195,7 +195,7 @@ losses! {
         "`watchfire search '* | count'` names their times; restore their segments from a backup";
     ArchiveRecordEvicted, "archive_record_evicted",
         "archived records deleted before their retention ended or before their upload",
-        "raise `archive.max_gb`, lower `archive.retention_days`, or check the bucket";
+        "raise `archive.max_gb`, lower `retention.archive_days`, or check the bucket";
     ArchiveRecordNotAnalyzed, "archive_record_not_analyzed",
         "deferred records that were deleted, or whose site was removed, before their analysis",
         "add capacity, or raise `archive.max_gb`";

@@ -164,8 +164,8 @@ pub struct LogsConfig {
 pub struct DetectionConfig {
     /// The false positive budget: `N/million`, `N/day` or `N%`. Defaults to `10/million`.
     pub budget: Budget,
-    /// The accepted false incidents from the window models and the pretrained ones, per 100 hosts
-    /// per day. Defaults to 1.
+    /// The accepted false incidents from the window models, per 100 hosts per day. Each pretrained
+    /// model may add half as many. Defaults to 1.
     pub incident_budget: IncidentBudget,
     /// Whether the models of single events also report records that have no typed fields, such as
     /// rare syslog messages. Defaults to false.
