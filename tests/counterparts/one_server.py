@@ -229,6 +229,21 @@ def uninstall(server: Machine) -> None:
     assert server.run("find /etc /var/lib -maxdepth 4 -name 'watchfire*'") == ""
 
 
+def back_up(server: Machine) -> None:
+    server.run(example("operations/backup.md", "Back up a single server", {}))
+
+
+def restore(server: Machine) -> None:
+    """Restores the backup on a machine from which everything has been removed."""
+    incidents = server.run(example("operations/backup.md", "Restore a single server", {}))
+    assert ATTACKER in incidents, incidents
+    assert "block address" in server.run("watchfire playbook list")
+    wait_for_events(server, "Failed password for root", 30)
+
+    server.run("logger written after the restore")
+    wait_for_events(server, "written after the restore", 1)
+
+
 def run(cluster: Cluster) -> None:
     require("systemctl", "rsyslogd", "nft", "curl", "dpkg-shlibdeps", "pgrep")
     packaging = [HERE.parent.parent / "deploy/package", os.environ["WATCHFIRE"], cluster.dir]
@@ -255,5 +270,7 @@ def run(cluster: Cluster) -> None:
         check_archive_disk(server)
         read_previous_boot(server)
         miss_entries(server)
+        back_up(server)
         grow(network, server, package)
         uninstall(server)
+        restore(server)
