@@ -6,6 +6,21 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+/// The columns of the coverage table, each with the beginnings of its rule files' paths. A file
+/// counts for the first column that matches.
+const PLATFORMS: [(&str, &[&str]); 5] = [
+    ("Windows", &["windows/"]),
+    ("Linux", &["linux/"]),
+    ("Cloud and identity", &["cloud/", "identity/", "api_calls"]),
+    ("Web", &["web/"]),
+    ("Network, logons and others", &[""]),
+];
+
+fn column_of(file: &str) -> usize {
+    let matches = |prefixes: &[&str]| prefixes.iter().any(|prefix| file.starts_with(prefix));
+    PLATFORMS.iter().position(|(_, prefixes)| matches(prefixes)).unwrap()
+}
+
 #[derive(Deserialize)]
 struct Rule {
     title: String,
@@ -31,13 +46,12 @@ impl Rule {
 #[test]
 fn rules_page_is_current() {
     let mut by_technique: BTreeMap<Option<String>, Vec<Rule>> = BTreeMap::new();
-    let mut coverage: BTreeMap<String, [usize; 3]> = BTreeMap::new();
+    let mut coverage: BTreeMap<String, [usize; PLATFORMS.len()]> = BTreeMap::new();
     for (file, yaml) in built_in::rules() {
-        let column = ["windows/", "linux/"].iter().position(|dir| file.starts_with(dir));
         for document in yaml_serde::Deserializer::from_str(yaml) {
             let rule = Rule::deserialize(document).unwrap();
             if let Some(id) = rule.technique() {
-                coverage.entry(id[..5].to_owned()).or_default()[column.unwrap_or(2)] += 1;
+                coverage.entry(id[..5].to_owned()).or_default()[column_of(file)] += 1;
             }
             by_technique.entry(rule.technique()).or_default().push(rule);
         }
@@ -46,12 +60,15 @@ fn rules_page_is_current() {
         "# Built-in rules\n\nWatchfire has {} Sigma rules for {} MITRE ATT&CK techniques. A rule \
          covers only some variants of its\ntechnique. `watchfire rules list` shows the rule IDs; \
          see also [Rules](../guides/rules.md).\n\n## ATT&CK coverage\n\n\
-         | Technique | Windows | Linux | Network and logons |\n|---|---|---|---|\n",
+         | Technique | {} |\n|---|{}\n",
         by_technique.values().map(Vec::len).sum::<usize>(),
         coverage.len(),
+        PLATFORMS.map(|(name, _)| name).join(" | "),
+        "---|".repeat(PLATFORMS.len()),
     );
-    for (id, [windows, linux, network]) in coverage {
-        writeln!(page, "| {} | {windows} | {linux} | {network} |", technique::label(&id)).unwrap();
+    for (id, counts) in coverage {
+        let counts = counts.map(|count| count.to_string()).join(" | ");
+        writeln!(page, "| {} | {counts} |", technique::label(&id)).unwrap();
     }
     page += "\n## Window fields\n\nA rule can match on these aggregates over recent events, as it \
              matches on the fields of an event.\nFields that do not apply to an event are 0.\n\n\
