@@ -39,3 +39,9 @@ def run(cluster: Cluster) -> None:
     # The new topic has already grown past the stored offset.
     relay.switch_to(broker_with([("third", minute) for minute in range(20, 27)]))
     expect(cluster, "third", 70)
+
+    # The topic is recreated after a truncation, before any new message has been read.
+    relay.switch_to(broker_with([("third", minute) for minute in range(20, 23)]))
+    cluster.wait_for_warning("was truncated")
+    relay.switch_to(broker_with([("fourth", minute) for minute in range(30, 35)]))
+    expect(cluster, "fourth", 50)

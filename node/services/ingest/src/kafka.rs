@@ -61,6 +61,16 @@ impl Cursor {
         Self { next, generation, bytes: 0, history: None, is_skipping: false }
     }
 
+    fn first_mark(&self) -> Option<Mark> {
+        Some(self.history?.first)
+    }
+
+    /// Returns the latest mark that the partition should still have. A truncation has removed the
+    /// last one.
+    fn latest_mark(&self) -> Option<Mark> {
+        if self.is_skipping { self.first_mark() } else { Some(self.history?.last) }
+    }
+
     /// Passes the batches in `response` that were read before a truncation.
     fn skip_known(&mut self, response: &Bytes) {
         let Some(history) = self.history.filter(|_| self.is_skipping) else { return };
@@ -208,10 +218,9 @@ impl Session {
         }
 
         // An offset means nothing if the partition was replaced, whether or not it exists there.
-        let resumed =
-            fetched.keys().filter(|id| !self.flowing.contains(id) && !cursors[id].is_skipping);
-        let resumed: Vec<i32> = resumed.copied().collect();
-        for (id, is_replaced) in self.check_marks(&resumed, cursors, |history| history.last).await {
+        let resumed: Vec<i32> =
+            fetched.keys().copied().filter(|id| !self.flowing.contains(id)).collect();
+        for (id, is_replaced) in self.check_marks(&resumed, cursors, Cursor::latest_mark).await {
             if !matches!(is_replaced, Ok(false)) {
                 fetched.remove(&id);
             }
@@ -241,10 +250,10 @@ impl Session {
         &mut self,
         partitions: &[i32],
         cursors: &Cursors,
-        mark: fn(History) -> Mark,
+        mark: fn(&Cursor) -> Option<Mark>,
     ) -> BTreeMap<i32, Result<bool, PartitionError>> {
         let marks: BTreeMap<i32, Mark> =
-            partitions.iter().filter_map(|id| Some((*id, mark(cursors[id].history?)))).collect();
+            partitions.iter().filter_map(|id| Some((*id, mark(&cursors[id])?))).collect();
 
         let mut results = BTreeMap::new();
         // One at a time, because a broker returns a large batch only for the first partition.
@@ -271,7 +280,7 @@ impl Session {
         cursors: &mut Cursors,
         sink: Sink<'_>,
     ) -> Failures {
-        let mut recreated = self.check_marks(partitions, cursors, |history| history.first).await;
+        let mut recreated = self.check_marks(partitions, cursors, Cursor::first_mark).await;
         let mut failures = Failures::new();
         for (id, earliest) in self.topic.offsets(partitions, StartOffset::Earliest).await {
             // Without a history, reading everything again is better than skipping anything.
