@@ -227,6 +227,10 @@ impl<S: PolledSource> Behavior for Poller<S> {
             stats.record_error(source, &problem);
         }
         self.is_connected = Some(result.is_ok());
+        if result.is_err() {
+            // The source may have changed, and two readers could disagree on how it continues.
+            self.renew_at = Instant::now();
+        }
 
         // Even a long pause is interrupted to renew the claim.
         cx.schedule(result.unwrap_or(RETRY_INTERVAL).min(RENEWAL_INTERVAL), Poll);
