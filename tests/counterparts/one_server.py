@@ -1,9 +1,12 @@
 """Follows `docs/guides/one-server.md` from the `.deb`, with real systemd, rsyslog and nftables."""
 
+import base64
+import json
 import os
 import re
 import shutil
 import subprocess
+import uuid
 from pathlib import Path
 
 from harness import HERE, Cluster, require
@@ -113,6 +116,32 @@ def block_and_undo(server: Machine, sender: Machine) -> None:
     sender.refuses(connect, "(28)")  # a timeout
     server.run(guide("Undo the block", {"RUN": run_id}))
     sender.wait_for(connect)
+
+
+def unblocking_playbook() -> str:
+    playbook = json.loads((HERE.parent.parent / "content/playbooks/block-address.json").read_text())
+    playbook |= {"name": "unblock address", "id": f"playbook--{uuid.uuid4()}"}
+    delete = {"action": "delete", "target": {"ipv4_net": "__address__:value"}}
+    for step in playbook["workflow"].values():
+        for command in step.get("commands", []):
+            command["content_b64"] = base64.b64encode(json.dumps(delete).encode()).decode()
+    return json.dumps(playbook)
+
+
+def reboot_while_blocking(server: Machine) -> None:
+    """Checks that a reboot ends no block, and revives none that was undone or deleted."""
+    server.path("/srv/unblock.json").write_text(unblocking_playbook())
+    server.run("""watchfire playbook publish unblock.json
+        watchfire playbook activate 'unblock address' 1
+        watchfire respond run 'block address' --set address=198.51.100.1
+        watchfire respond run 'unblock address' --set address=198.51.100.1
+        watchfire respond run 'block address' --set address=198.51.100.2""")
+
+    server.crash()
+    server.boot()
+    server.wait_for("nft list ruleset | grep -F 198.51.100.2")
+    rules = server.run("nft list ruleset")
+    assert ATTACKER not in rules and "198.51.100.1" not in rules, rules
 
 
 def fall_behind(server: Machine, text: str) -> None:
@@ -265,6 +294,7 @@ def run(cluster: Cluster) -> None:
 
         explain_as_suggested(server)
         block_and_undo(server, sender)
+        reboot_while_blocking(server)
         catch_up(server)
         restart(server)
         check_archive_disk(server)

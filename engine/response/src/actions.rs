@@ -43,7 +43,7 @@ pub use host::{ExecutionHost, SshLogin, shell_quote};
 pub use identity::disables_account;
 pub use placement::Placement;
 pub use redact::redact_urls;
-pub use routing::{Error, tasks};
+pub use routing::{Error, task_of_effect, tasks};
 pub use site::{Actuator, SiteConfig, SiteConfigError};
 pub use task::ActuatorTask;
 

@@ -31,6 +31,7 @@ use crate::safety::{PolicyViolation, SafetyPolicy};
 use batch::{Change, NewOwner};
 use limit::LimitRate;
 use serde::{Deserialize, Serialize};
+use std::any::Any;
 use std::sync::Arc;
 use table::Table;
 
@@ -65,7 +66,11 @@ impl ActuatorDriver for Nftables {
     fn probe(&self, replay: &mut Replay<'_>) -> Result<Vec<String>, Interrupt> {
         // Reading the table needs the same privilege as changing it.
         table::read_objects(&replay.send(&self.list())?).map_err(|reason| {
-            format!("cannot read the firewall; check `program` and `place`: {reason}")
+            let remedy = match self.place {
+                ExecutionHost::Here => "check `program`, or run `watchfire setup --allow-blocking`",
+                ExecutionHost::Ssh(_) => "check `program` and `place`",
+            };
+            format!("cannot read the firewall; {remedy}: {reason}")
         })?;
         Ok(Vec::new())
     }
@@ -124,6 +129,10 @@ impl Operation for AddRule {
         Some(self.firewall.remove(Some(attempt.key), &self.rule, replies))
     }
 
+    fn with_duration(&self, seconds: u32) -> Option<Arc<dyn Operation>> {
+        Some(Arc::new(Self { firewall: self.firewall.clone(), rule: self.rule.clone(), seconds }))
+    }
+
     fn describe(&self, actuator: &str) -> String {
         let verb = if self.rule.verdict == FirewallVerdict::Deny { "Block" } else { "Allow" };
         let minutes = super::format_minutes(self.seconds);
@@ -146,6 +155,10 @@ impl Operation for RemoveRule {
     fn perform(&self, attempt: &Attempt<'_>, replies: &[IoReply]) -> Progress<AppliedEffect> {
         let removed = self.firewall.remove(None, &self.rule, replies);
         removed.map(|()| attempt.effect(self.describe(attempt.actuator()), UndoToken::Irreversible))
+    }
+
+    fn lifts(&self, earlier: &dyn Any) -> bool {
+        earlier.downcast_ref::<AddRule>().is_some_and(|added| added.rule == self.rule)
     }
 
     fn describe(&self, actuator: &str) -> String {

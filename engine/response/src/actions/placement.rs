@@ -25,6 +25,14 @@ impl Placement {
         (!actuators.is_empty()).then(|| Self(located.collect()))
     }
 
+    /// Returns the part that concerns one actuator.
+    #[must_use]
+    pub fn only(&self, actuator: &str) -> Self {
+        let mut part = self.clone();
+        part.0.retain(|name, _| name == actuator);
+        part
+    }
+
     /// Returns a configuration in which the action has its earlier actuators, with the current
     /// credentials. One that now points elsewhere is replaced by another that points there.
     pub fn restore(&self, site: &SiteConfig, machine: &str) -> Result<SiteConfig, Error> {

@@ -86,6 +86,16 @@ pub(super) fn tasks_of_effects(
     })
 }
 
+/// Returns the task that has left `effect`, unless its actuator no longer takes the request.
+pub fn task_of_effect(
+    request: &ActionRequest,
+    effect: &AppliedEffect,
+    site: &SiteConfig,
+    now: Timestamp,
+) -> Option<ActuatorTask> {
+    tasks_of_effects(request, std::slice::from_ref(effect), site, now).ok()?.pop()
+}
+
 /// Returns the tasks of a request. An OpenC2 command goes to the `built_in` actuators, or to an
 /// external one if there are none.
 fn route<'a>(

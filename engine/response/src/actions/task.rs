@@ -65,6 +65,17 @@ pub(super) trait Operation: Any + Send + Sync {
         None
     }
 
+    /// Returns the same operation for other `seconds`, if a reboot of its actuator removes its
+    /// effect.
+    fn with_duration(&self, _seconds: u32) -> Option<Arc<dyn Operation>> {
+        None
+    }
+
+    /// Returns whether the operation removes the effect of an earlier one on the same actuator.
+    fn lifts(&self, _earlier: &dyn Any) -> bool {
+        false
+    }
+
     /// Describes the operation for approvers as a command, such as "Block …", without secrets.
     fn describe(&self, actuator: &str) -> String;
 }
@@ -157,6 +168,23 @@ impl ActuatorTask {
             return Progress::Failed(violation.to_string());
         }
         self.operation.perform(&Attempt { task: self, policy, is_retry, now }, replies)
+    }
+
+    /// Returns the task that applies `effect` again until it expires, if the actuator can lose it.
+    pub fn remainder(&self, effect: &AppliedEffect, now: Timestamp) -> Option<Self> {
+        let seconds = effect.expires?.millis().saturating_sub(now.millis()) / 1_000;
+        let seconds = u32::try_from(seconds).ok().filter(|seconds| *seconds > 0)?;
+        Some(Self::new(&self.key, &self.actuator, self.operation.with_duration(seconds)?))
+    }
+
+    /// Returns whether the task removes the effect of an `earlier` one.
+    pub fn lifts(&self, earlier: &Self) -> bool {
+        self.actuator == earlier.actuator && self.operation.lifts(&*earlier.operation)
+    }
+
+    /// Returns whether both tasks are the same actuator's share of the same request.
+    pub fn is_same(&self, other: &Self) -> bool {
+        self.key == other.key && self.actuator == other.actuator
     }
 
     /// Undoes only this action request's part of the effect, which other requests may share.

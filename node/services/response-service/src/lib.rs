@@ -39,6 +39,7 @@ mod incident_notes;
 mod incident_rules;
 mod integration_checks;
 mod io;
+mod lost_blocks;
 pub mod message;
 mod optimizer;
 mod outline;

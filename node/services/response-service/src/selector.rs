@@ -134,6 +134,7 @@ impl Behavior for Selector {
         cx.spawn(Arc::clone(&self.service).follow_detachment());
         cx.spawn(Arc::clone(&self.service).watch_advisories());
         cx.spawn(Arc::clone(&self.service).watch_integrations());
+        cx.spawn(Arc::clone(&self.service).watch_blocks());
     }
 
     async fn handle(

@@ -20,6 +20,7 @@ use crate::actions::{AppliedEffect, IoReply, IoRequest, Progress, UndoToken};
 use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy, format_net};
 use ipnet::IpNet;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 const TABLE: &str = "inet watchfire-limits";
 
@@ -111,6 +112,10 @@ impl Operation for LimitRate {
 
     fn undo(&self, attempt: &UndoAttempt<'_>, replies: &[IoReply]) -> Option<Progress<()>> {
         Some(self.reconcile(attempt.key, false, replies).map(|_| ()))
+    }
+
+    fn with_duration(&self, seconds: u32) -> Option<Arc<dyn Operation>> {
+        Some(Arc::new(Self { firewall: self.firewall.clone(), limit: self.limit, seconds }))
     }
 
     fn describe(&self, actuator: &str) -> String {
