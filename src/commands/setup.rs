@@ -156,10 +156,8 @@ fn finish_blocking(never_blocked: &[IpNet]) -> Result<()> {
     if !Path::new(SERVER_CLUSTER).exists() {
         ensure!(never_blocked.is_empty(), "--never-block works only on the cluster's first server");
         println!("Playbooks may now change this machine's firewall.");
-    } else if never_blocked.is_empty() {
-        println!("{}", blocking::NEXT_STEP);
     } else {
-        crate::block_on(blocking::install(never_blocked))?;
+        crate::block_on(blocking::prepare(never_blocked))?;
     }
     Ok(())
 }

@@ -266,7 +266,7 @@ def restore(server: Machine) -> None:
     """Restores the backup on a machine from which everything has been removed."""
     incidents = server.run(example("operations/backup.md", "Restore a single server", {}))
     assert ATTACKER in incidents, incidents
-    assert "block address" in server.run("watchfire playbook list")
+    assert "Blocking is ready" in server.run("watchfire setup --allow-blocking")
     wait_for_events(server, "Failed password for root", 30)
 
     server.run("logger written after the restore")
