@@ -87,8 +87,8 @@ pub enum EgressError {
     #[error("{host:?} is not a valid host name or IP address")]
     InvalidHost { host: String },
     #[error(
-        "connecting to {host} without TLS is not allowed: use https, or add a channel with \
-         --plain to send unencrypted"
+        "connecting to {host} without TLS is not allowed: use https (only a notification channel \
+         can send unencrypted, with --plain)"
     )]
     Unencrypted { host: String },
     #[error("{server:?} is not HOST:PORT")]
