@@ -114,10 +114,11 @@ fn escalation_by_an_analyst_and_reminders_update_one_ticket() {
     patch(json!({ "severity": "critical" }));
     tickets.wait_for("Critical (was high)");
     tickets.wait_for("Target to close");
-    patch(json!({ "status": "closed" }));
+    patch(json!({ "status": "closed", "reason": "true_positive" }));
     tickets.wait_for("Closed: ");
     cluster.settle();
 
     let all = tickets.accepted();
+    assert!(all.last().unwrap().contains("true positive"), "{all:#?}");
     assert!(all[1..].iter().all(|message| message.starts_with("comment SOC-1 ")), "{all:#?}");
 }

@@ -56,6 +56,8 @@ pub struct IncidentNotice {
     pub steps: Vec<String>,
     /// The URL of the incident's page in the console.
     pub link: Option<String>,
+    /// How the incident ended, if it was closed with a reason or after its containment.
+    pub outcome: Option<String>,
 }
 
 impl IncidentNotice {
@@ -71,6 +73,7 @@ impl IncidentNotice {
             detached_region: None,
             steps: Vec::new(),
             link: None,
+            outcome: None,
         }
     }
 
@@ -168,6 +171,7 @@ impl IncidentNotice {
     fn incident_facts(&self) -> Vec<(&'static str, String)> {
         let incident = &self.incident;
         let mut facts = Vec::from_iter(self.incident_id().map(|id| ("Incident", id.to_string())));
+        facts.extend(self.outcome.clone().map(|outcome| ("Outcome", outcome)));
         facts.push(("Type", incident.class.display_title().to_owned()));
         for (role, parties) in by_role(&incident.parties) {
             facts.push((role.heading(), party_names(parties)));
@@ -289,6 +293,7 @@ impl Ticket<'_> {
                 reason,
                 since,
                 marks: self.marks(lead),
+                outcome: self.outcome(),
                 ..notice
             });
         }
@@ -297,6 +302,13 @@ impl Ticket<'_> {
             let new = self.members.iter().filter(|member| member.is_undelivered());
             grouped.silent.extend(new.flat_map(|member| member.marks(self.now, since)));
         }
+    }
+
+    fn outcome(&self) -> Option<String> {
+        let reason = self.incident.closing_reason.map(|reason| reason.name().replace('_', " "));
+        let containment = self.incident.contained_at.map(|_| "contained".to_owned());
+        let parts: Vec<String> = reason.into_iter().chain(containment).collect();
+        (self.incident.is_closed() && !parts.is_empty()).then(|| parts.join(", "))
     }
 
     /// Returns the reason and the lead of each notice that is due.
