@@ -67,3 +67,22 @@ fn reasons_for_a_severity_are_on_the_incident_page() {
     assert!(cluster.request(0, &line, &json!({ "severity": "low" })).0 < 300);
     assert!(reasons(&analyst.wait_for(&path, "Why Low?")).contains("An analyst chose"));
 }
+
+#[test]
+fn logs_of_unknown_programs_are_no_problem_on_overview() {
+    let cluster = Cluster::start_in(Layout::one_region(1), |_| {});
+    let admin = Session::admin(&cluster);
+    let entry = json!({
+        "__REALTIME_TIMESTAMP": "1797915600000000",
+        "_HOSTNAME": "web1",
+        "SYSLOG_IDENTIFIER": "billing",
+        "MESSAGE": "sent 3 invoices",
+    });
+    cluster.post_log(0, &entry);
+    assert_eq!(cluster.request(0, "POST /api/v1/logs", &json!("malformed")).0, 422);
+    cluster.settle();
+    assert!(cluster.run("cluster status").contains("billing"));
+
+    let overview = admin.wait_for("/", "Log source warning");
+    assert!(!overview.contains("billing"), "{overview}");
+}

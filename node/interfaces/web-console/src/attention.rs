@@ -341,7 +341,7 @@ fn warnings(health: &NodeResults<HealthView>, size: ClusterSize) -> Vec<SystemPr
 
     let item = |(index, (warning, names)): (usize, (&String, Vec<String>))| {
         let (subject, title, link) = match WarningKind::from_wire(warning) {
-            WarningKind::DataQuality => return None,
+            WarningKind::DataQuality | WarningKind::UncoveredLogs => return None,
             WarningKind::LogSource => (Subject::Logs, "Log source warning".into(), "/sources"),
             WarningKind::Node => {
                 let title = format!("Health warning on {}", list(&names));

@@ -32,6 +32,8 @@ pub struct HealthView {
 pub enum WarningKind {
     /// A change in the content of a log, such as a field that has disappeared.
     DataQuality,
+    /// Logs that are stored but not analyzed, which is normal for most programs.
+    UncoveredLogs,
     LogSource,
     Node,
 }
@@ -44,6 +46,8 @@ impl WarningKind {
             || warning.contains(" more data quality issues;");
         if is_about_quality {
             Self::DataQuality
+        } else if warning.ends_with("or filter them at the sender") {
+            Self::UncoveredLogs
         } else if warning.starts_with("source ") || warning.ends_with("/sources") {
             Self::LogSource
         } else {
