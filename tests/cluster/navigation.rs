@@ -86,3 +86,10 @@ fn logs_of_unknown_programs_are_no_problem_on_overview() {
     let overview = admin.wait_for("/", "Log source warning");
     assert!(!overview.contains("billing"), "{overview}");
 }
+
+#[test]
+fn selecting_an_actor_keeps_the_filter() {
+    let cluster = Cluster::start_in(Layout::one_region(1), |_| {});
+    let page = Session::admin(&cluster).wait_for("/actors?q=selector", "/selector");
+    assert!(between(&page, "id=\"tree\"", "</section>").contains("selector&amp;q=selector"));
+}

@@ -313,6 +313,7 @@ fn tree(
             None => roles.push((role, vec![*entry])),
         }
     }
+    let filter = request.param("q");
 
     html! {
         section.panel #tree aria-labelledby="tree-title" {
@@ -324,7 +325,7 @@ fn tree(
                     th.r scope="col" { "Queued" } th.r scope="col" { "Msgs/s" }
                     th.r scope="col" { "ms/msg" } th.r scope="col" { "Restarts" }
                 } }
-                tbody { @for (role, actors) in &roles { (row(role, actors, nodes)) } }
+                tbody { @for (role, actors) in &roles { (row(role, actors, nodes, filter)) } }
             } }
             div.foot { ul.key {
                 li { i.v {} "bar height: queued messages" } li { i.w {} "actor unhealthy" }
@@ -362,7 +363,7 @@ fn regions(nodes: &[&NodeActors]) -> Markup {
 }
 
 /// Renders the totals of all actors of one role. The name links to the one with the worst problem.
-fn row(role: &str, actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
+fn row(role: &str, actors: &[NodeActor<'_>], nodes: &[&NodeActors], filter: &str) -> Markup {
     // The CSS classes `l1` to `l6` indent the row.
     let depth = role.matches('/').count().min(5) + 1;
     let mailboxes = || actors.iter().filter_map(|entry| entry.actor.mailbox);
@@ -373,7 +374,13 @@ fn row(role: &str, actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
 
     let worst = worst_problem(actors);
     let name = role.rsplit('/').next().unwrap_or_default();
-    let link = worst.as_ref().map(|(entry, _)| entry).or(actors.first()).map(NodeActor::url);
+    let link = worst.as_ref().map(|(entry, _)| entry).or(actors.first()).map(|entry| {
+        if filter.is_empty() {
+            entry.url()
+        } else {
+            format!("{}&q={}", entry.url(), url_encode(filter))
+        }
+    });
 
     html! {
         tr id={ "role-" (role) } tabindex="-1" data-row class={ "l" (depth) } {
