@@ -261,7 +261,9 @@ fn events(
                         dd { (format_rate(sum(|rate| rate.flagged))) }
                     }
                     div { dt { "Queued messages" } dd { (number(waiting)) } }
-                    @if let Some(day) = day { div { dt { "Last 24 h" } dd { (number(day)) } } }
+                    @if let Some(day) = day {
+                        div { dt { "Last 24 full hours" } dd { (number(day)) } }
+                    }
                 }
                 @if let Some(load) = load {
                     (plot::hourly_chart(load, EVENTS_CHART, &[], wall))

@@ -237,7 +237,7 @@ fn evidence(run: &RunSummary, findings: Option<&FindingSnapshot>, now: Timestamp
             p {
                 "The evidence could not be loaded. "
                 a href={ "/threats/" (id) } {
-                    "Open the incident of " (visible(&run.entity))
+                    "Open the finding about " (visible(&run.entity))
                 }
             }
         };
@@ -403,6 +403,8 @@ fn title(run: &RunSummary) -> Markup {
         a href=(link(&run.id)) { b { (visible(&run.playbook)) } }
         @if let Some(finding) = &run.finding {
             " for " a href={ "/threats/" (finding) } { (visible(&run.entity)) }
+        } @else if !run.entity.is_empty() {
+            " for " (visible(&run.entity))
         }
         " " (status_line(run))
     }
@@ -476,7 +478,7 @@ fn run_details(request: &PageRequest, run: &RunDetail, now: Timestamp) -> Markup
                         }
                     }
                     @if let Some(finding) = &summary.finding {
-                        a.btn.quiet href={ "/threats/" (finding) } { "Open the incident" }
+                        a.btn.quiet href={ "/threats/" (finding) } { "Open the finding" }
                     }
                     a.btn.quiet href=(link(&summary.id)) { "Link to this run" }
                 }

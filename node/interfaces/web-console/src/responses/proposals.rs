@@ -32,7 +32,9 @@ pub fn proposals(
                     p.soft {
                         "No active playbook applies. "
                         "See the " a href="/playbooks" { "playbooks" } ", or "
-                        a href="/playbooks#identity" { "allow disabling accounts" } "."
+                        a href="/playbooks#identity" { "allow disabling accounts" } ". "
+                        "To let a server block addresses, run "
+                        code { "sudo watchfire setup --allow-blocking" } " on it."
                     }
                 }
                 @for (index, proposal) in eligible.iter().enumerate() {
