@@ -23,6 +23,9 @@ pub fn value(value: f32) -> String {
     } else if magnitude >= 1_000.0 {
         let sign = if value < 0.0 { "−" } else { "" };
         format!("{sign}{}", number(magnitude.round() as u64))
+    } else if value == 0.0 {
+        // The sum of no values is a negative zero.
+        "0".to_owned()
     } else if value.fract() == 0.0 {
         format!("{value:.0}")
     } else if magnitude >= 1.0 {
@@ -76,6 +79,7 @@ mod tests {
         assert_eq!(number(1_234_567), "1,234,567");
         assert_eq!(value(-12_345.6), "−12,346");
         assert_eq!(value(0.5), "0.500");
+        assert_eq!(value(-0.0), "0");
         assert_eq!(value(f32::NAN), "not a number");
         assert_eq!([0.0, 1e-5, 0.004, 0.216].map(share), ["0%", "<0.1%", "0.4%", "22%"]);
         let chances = [0.9, 0.22, 1.05e-3, 7.01e-7].map(one_in);
