@@ -77,7 +77,7 @@ fn stale_page_changes_only_what_it_showed() {
 
     let later = log_cleared("ws1", "2026-12-22T06:00:00Z");
     assert_eq!(cluster.request(0, "POST /api/v1/logs", &later).0, 200);
-    ann.wait_for(&address, "Close 2 findings");
+    ann.wait_for(&address, "Close the incident, with its 2 findings");
     anns.act("close", &[("reason", "duplicate")]);
     anns.assert_shows("findings", &[">Open<", ">Closed<"]);
     anns.act("close", &[("reason", "duplicate")]);

@@ -70,7 +70,7 @@ fn status_fields(case: &Case<'_>) -> Markup {
                 "Mark as " @if is_contained { "not " } "contained"
             }
         }
-        @if !case.is_selection_closed { (closing(&count)) (suppression(case, &count)) }
+        @if !case.is_selection_closed { (closing(case, &count)) (suppression(case, &count)) }
     }
 }
 
@@ -200,7 +200,7 @@ fn assignment(api: &Console, case: &Case<'_>) -> Markup {
     }
 }
 
-fn closing(count: &str) -> Markup {
+fn closing(case: &Case<'_>, count: &str) -> Markup {
     html! {
         details #closing {
             summary data-key="c" { span { "Close" } i { kbd { "c" } } }
@@ -218,7 +218,11 @@ fn closing(count: &str) -> Markup {
                         }
                     }
                 }
-                div.acts { button.btn name="act" value="close" { "Close " (count) } }
+                div.acts {
+                    button.btn name="act" value="close" {
+                        "Close " @if case.opened.is_none() { "the incident, with its " } (count)
+                    }
+                }
             }
         }
     }
