@@ -107,8 +107,9 @@ impl JiraChannel {
             let reason = format!("the API token is invalid or expired: {}", response.error_text());
             return DeliveryStep::Done(SendOutcome::Retry { reason, after_secs: None });
         }
-        // While the token cannot be checked, an apparent success proves nothing.
-        if outcome == SendOutcome::Accepted && matches!(response.status, 429 | 500..) {
+        // While the token cannot be checked, a missing issue proves nothing.
+        let is_final = matches!(outcome, SendOutcome::Partial(_));
+        if is_final && matches!(response.status, 429 | 500..) {
             return DeliveryStep::Done(classify_response(response));
         }
         DeliveryStep::Done(outcome)
@@ -279,7 +280,9 @@ impl HumanChannel for JiraChannel {
         match (key.as_deref(), rest) {
             // There is no issue to close, unless an expired token has hidden it.
             (None, _) if notice.reason == NoticeReason::Closed => {
-                self.unless_anonymous(rest.first(), SendOutcome::Accepted)
+                let reason =
+                    format!("no issue has the label {}, so none was closed", label(notice));
+                self.unless_anonymous(rest.first(), SendOutcome::Partial(vec![(0, reason)]))
             }
             // This is the incident's first notice, so an earlier attempt has created the issue.
             (Some(_), _) if notice.reason == NoticeReason::New && notice.since == 0 => {
@@ -371,6 +374,6 @@ mod tests {
             jira.step(&notice, context(&responses))
         };
         assert!(matches!(after(401), DeliveryStep::Done(SendOutcome::Retry { .. })));
-        assert!(matches!(after(200), DeliveryStep::Done(SendOutcome::Accepted)));
+        assert!(matches!(after(200), DeliveryStep::Done(SendOutcome::Partial(_))));
     }
 }
