@@ -244,6 +244,8 @@ async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
             for (name, value) in &best.values {
                 // Names come from logs, and must stay text when the command is pasted.
                 let quoted = visible(value).replace('\'', r"'\''");
+                let bare = name.strip_prefix("__").and_then(|rest| rest.strip_suffix("__"));
+                let name = bare.filter(|bare| !bare.starts_with("__")).unwrap_or(name);
                 _ = write!(text, " --set {name}='{quoted}'");
             }
         }
