@@ -116,7 +116,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         None => configure(arguments)?,
     };
     let config = node_config(Path::new(CONFIG))?;
-    files::ensure_console_certificate(&installation)?;
+    let has_new_certificate = files::ensure_console_certificate(&installation)?;
 
     let was_installed = installation.is_complete && service::is_installed();
     if !was_installed {
@@ -133,6 +133,9 @@ pub fn run(arguments: &Arguments) -> Result<()> {
 
     if arguments.allow_blocking {
         service::allow_blocking()?;
+    }
+    if arguments.allow_blocking || has_new_certificate {
+        service::restart_if_running()?;
     }
     service::start()?;
     wait_until_ready(&config)?;

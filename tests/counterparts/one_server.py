@@ -78,14 +78,19 @@ def install(server: Machine, sender: Machine) -> None:
     assert "Keeping the existing" in server.run("watchfire setup --console-port 9000")
     assert server.run(CHECKSUMS) == before
 
+    server.run("rm /etc/watchfire/console.pem; watchfire setup")
+    shutil.copy(server.path("/etc/watchfire/console.pem"), sender.path("/srv"))
+    sender.run(f"{CURL} {CONSOLE}/livez")
+
 
 def check_sources(server: Machine) -> None:
     """Checks that machines with only routine logs are listed as healthy."""
     server.wait_for("watchfire search '* | count by host' | grep -w web1")
     key = server.run("watchfire access key sources --role admin").split()[0]
     request = f"{CURL} --header 'Authorization: Bearer {key}' {CONSOLE}/api/v1/sources"
+    server.wait_for(f"cd /etc/watchfire; {request} | grep -F host:web1")
     sources = server.run(f"cd /etc/watchfire; {request}")
-    assert "host:web1" in sources and "degraded" not in sources, sources
+    assert "degraded" not in sources, sources
 
 
 def explain_as_suggested(server: Machine) -> None:

@@ -243,15 +243,17 @@ fn server_sections(installation: &Installation, arguments: &Arguments) -> String
 }
 
 /// Creates the console's certificate if there is none. It signs itself, so a browser that trusts it
-/// does not trust the cluster's CA for other sites.
-pub fn ensure_console_certificate(installation: &Installation) -> Result<()> {
+/// does not trust the cluster's CA for other sites. Returns whether it is new.
+pub fn ensure_console_certificate(installation: &Installation) -> Result<bool> {
     let certificate = Path::new(CONSOLE_CERTIFICATE);
     let key = Path::new(CONSOLE_KEY);
-    if !certificate.exists() {
+    let is_missing = !certificate.exists();
+    if is_missing {
         write_key_pair(certificate, key, &self_signed(&installation.address)?)?;
     }
     give_to_service(certificate)?;
-    give_to_service(key)
+    give_to_service(key)?;
+    Ok(is_missing)
 }
 
 fn self_signed(address: &str) -> Result<CertifiedKeyPem> {

@@ -98,7 +98,10 @@ pub fn found_cluster() -> Result<()> {
 pub fn allow_blocking() -> Result<()> {
     let drop_in = Path::new(UNIT_DIR).join(format!("{NODE_UNIT}.d/blocking.conf"));
     write_readable(&drop_in, BLOCKING_TEXT)?;
-    systemctl(&["daemon-reload"])?;
+    systemctl(&["daemon-reload"])
+}
+
+pub fn restart_if_running() -> Result<()> {
     systemctl(&["try-restart", NODE_UNIT])
 }
 
