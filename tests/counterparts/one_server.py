@@ -264,6 +264,7 @@ def uninstall(server: Machine) -> None:
 
 
 def back_up(server: Machine) -> None:
+    server.run(example("guides/respond.md", "Give Watchfire an SSH key", {}))
     server.run(example("operations/backup.md", "Back up a single server", {}))
 
 
@@ -272,6 +273,7 @@ def restore(server: Machine) -> None:
     incidents = server.run(example("operations/backup.md", "Restore a single server", {}))
     assert ATTACKER in incidents, incidents
     assert "Blocking is ready" in server.run("watchfire setup --allow-blocking")
+    server.run("runuser -u watchfire -- test -r /var/lib/watchfire/.ssh/id_ed25519")
     wait_for_events(server, "Failed password for root", 30)
 
     server.run("logger written after the restore")
