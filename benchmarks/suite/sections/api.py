@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from suite.cluster import run_scenario
 from suite.context import Context, extract
-from suite.page import Table, bold
+from suite.page import Table
 
 PHASES = {
     "100 users": ["requests"],
@@ -17,7 +17,6 @@ PHASES = {
     "10,000 users": ["requests"],
     "10,000 streams": ["streams"],
 }
-GOAL_P95_MILLIS = {"requests": 50, "streams": 25}
 
 
 def latency(millis: float) -> str:
@@ -27,14 +26,12 @@ def latency(millis: float) -> str:
 def measure(context: Context) -> Iterator[Table]:
     output = run_scenario(context, "api_load", phase_seconds=context.size(20, quick=10))
 
-    header = ["Load", "Latency of", "p50", "p95", "p99", "Goal for p95", "The node uses"]
+    header = ["Load", "Latency of", "p50", "p95", "p99", "The node uses"]
     table = Table("api", header)
     for phase, kinds in PHASES.items():
         report = extract(rf"(?ms)^{phase}$.*?the node uses (?P<usage>.*?)$", output)
         for kind in kinds:
             percentiles = extract(rf"{kind}: p50 (\S+), p95 (\S+), p99 (\S+),", report[0])
-            p50, p95, p99 = map(float, percentiles.groups())
-            goal = GOAL_P95_MILLIS[kind]
-            cells = [latency(p50), bold(latency(p95), when=p95 > goal), latency(p99)]
-            table.add(phase, kind.capitalize(), *cells, f"{goal} ms", report["usage"])
+            cells = [latency(float(millis)) for millis in percentiles.groups()]
+            table.add(phase, kind.capitalize(), *cells, report["usage"])
     yield table

@@ -15,11 +15,6 @@ QUERIES = {
     "* | top Image": "select Image, count(*) n from {} group by Image order by n desc limit 10",
     "CommandLine:*whoami*": "select count(*) from {} where CommandLine ilike '%whoami%'",
 }
-GOAL_SEND_RATIO = 1.5
-GOAL_BYTES_PER_EVENT = 70
-# A search meets its goal within either limit.
-GOAL_SEARCH_RATIO = 3
-GOAL_SEARCH_SECONDS = 0.1
 
 
 def ingest(context: Context, node: Node, detect: Timing) -> Table:
@@ -35,14 +30,11 @@ def ingest(context: Context, node: Node, detect: Timing) -> Table:
     raw = (context.work / "logs/windows.json").stat().st_size
     stored = sum(file.stat().st_size for file in context.work.glob("segments/**/*.parquet"))
 
-    table = Table(
-        "ingest", [f"{events:,} events", "Node and sender", "Reference", "Result", "Goal"]
-    )
+    table = Table("ingest", [f"{events:,} events", "Node and sender", "Reference", "Result"])
 
     def add_time(title: str, ours: float, reference: float) -> None:
-        ratio = at_most(ours / reference, GOAL_SEND_RATIO, "{:.2f} times")
-        goal = f"{GOAL_SEND_RATIO} times"
-        table.add(title, f"{ours:.1f} s", f"`detect`: {reference:.1f} s", ratio, goal)
+        ratio = f"{ours / reference:.2f} times"
+        table.add(title, f"{ours:.1f} s", f"`detect`: {reference:.1f} s", ratio)
 
     add_time("Elapsed time", send.wall, detect.wall)
     add_time("CPU time", cpu, detect.cpu)
@@ -50,10 +42,9 @@ def ingest(context: Context, node: Node, detect: Timing) -> Table:
         "Size of the archive",
         f"{stored / 1e6:,.0f} MB",
         f"The log: {raw / 1e6:,.0f} MB",
-        at_most(stored / events, GOAL_BYTES_PER_EVENT, "{:.0f} bytes an event"),
-        f"{GOAL_BYTES_PER_EVENT} bytes",
+        f"{stored / events:.0f} bytes an event",
     )
-    table.add("Peak memory of the node", f"{peak:.0f} MB", "–", "–", "–")
+    table.add("Peak memory of the node", f"{peak:.0f} MB", "–", "–")
     return table
 
 
@@ -68,7 +59,7 @@ def search(context: Context, database: duckdb.DuckDBPyConnection) -> Table:
     if logons != [(context.count("EventID:4624"),)]:
         raise SectionError("DuckDB and Watchfire count different numbers of logons")
 
-    header = ["Query", "Watchfire", "DuckDB on the segments", "DuckDB on one file", "Goal"]
+    header = ["Query", "Watchfire", "DuckDB on the segments", "DuckDB on one file"]
     table = Table("search", header)
     for query, sql in QUERIES.items():
         times = alternate(
@@ -79,9 +70,9 @@ def search(context: Context, database: duckdb.DuckDBPyConnection) -> Table:
                 "file": partial(fetch, sql.format(one_file)),
             },
         )
-        goal = max(GOAL_SEARCH_SECONDS, GOAL_SEARCH_RATIO * times["file"].wall)
-        others = [f"{wall:.3f} s" for wall in (times["segments"].wall, times["file"].wall, goal)]
-        table.add(f"`{query}`", at_most(times["watchfire"].wall, goal, "{:.3f} s"), *others)
+        others = [times["segments"].wall, times["file"].wall]
+        ours = at_most(times["watchfire"].wall, min(others), "{:.3f} s")
+        table.add(f"`{query}`", ours, *(f"{wall:.3f} s" for wall in others))
     return table
 
 

@@ -5,7 +5,7 @@ import random
 from collections.abc import Iterator
 
 from suite.context import Context, Json
-from suite.page import Table, all_of, at_most
+from suite.page import Table, all_of
 
 SEEDS = [411, 412]
 METHODS = ["rules", "models", "both"]
@@ -78,9 +78,9 @@ def ordinary_week(context: Context) -> Table:
     serious = len(detection.serious_incidents())
     low = len(detection.summary["incidents"]) - serious
 
-    header = ["Events", "Low incidents", "Medium or above", "Medium or above per day (goal: 1)"]
+    header = ["Events", "Low incidents", "Medium or above", "Medium or above per day"]
     table = Table("ordinary-week", header)
-    table.add(detection.summary["intake"]["events"], low, serious, at_most(serious * 24 / hours, 1))
+    table.add(detection.summary["intake"]["events"], low, serious, f"{serious * 24 / hours:.2f}")
     return table
 
 

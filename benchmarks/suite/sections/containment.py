@@ -5,11 +5,9 @@ from collections.abc import Iterator
 
 from suite.cluster import run_scenario
 from suite.context import Context, SectionError, extract, require_programs
-from suite.page import Table, all_of, bold
+from suite.page import Table, all_of
 
 PLAYBOOKS = {"Break-in": "block address", "Stolen key": "deny in iam"}
-# In percentage points.
-SELECTOR_GOAL = 15
 
 
 def containment_table(output: str) -> Table:
@@ -28,9 +26,8 @@ def selector_table(output: str) -> Table:
     selected = extract(r"selector: (\d+ of \d+) runs verified", output)[1]
     gain, margin = extract(r"the selector gains (\S+) ± (\S+) percentage points", output).groups()
 
-    table = Table("selector", ["Contained by the fixed choice", "By the selector", "Gain", "Goal"])
-    points = bold(f"{gain} ± {margin} points", when=int(gain) < SELECTOR_GOAL)
-    table.add(fixed, selected, points, f"{SELECTOR_GOAL} points")
+    table = Table("selector", ["Contained by the fixed choice", "By the selector", "Gain"])
+    table.add(fixed, selected, f"{gain} ± {margin} points")
     return table
 
 

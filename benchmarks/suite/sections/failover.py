@@ -7,11 +7,10 @@ from statistics import median
 
 from suite.cluster import up
 from suite.context import Context, extract
-from suite.page import Table, at_most
+from suite.page import Table
 from suite.timing import timed
 
-# By the round-trip time between regions, in milliseconds.
-GOAL_SECONDS = {0: 5, 80: 10}
+ROUND_TRIP_MILLIS = [0, 80]
 
 
 def time_takeover(context: Context, round_trip: int) -> float:
@@ -30,9 +29,9 @@ def measure(context: Context) -> Iterator[Table]:
     context.watchfire(f"generate --out before --hosts 1000 --hours 0.1 --start {start}")
     context.watchfire(f"generate --out after --hours 0.01 --start {start + 360}")
 
-    table = Table("failover", ["Round trip between regions", "Kills", "Median", "Maximum", "Goal"])
-    for round_trip, goal in GOAL_SECONDS.items():
+    table = Table("failover", ["Round trip between regions", "Kills", "Median", "Maximum"])
+    for round_trip in ROUND_TRIP_MILLIS:
         times = [time_takeover(context, round_trip) for _ in range(context.rounds)]
-        cells = [at_most(seconds, goal, "{:.1f} s") for seconds in (median(times), max(times))]
-        table.add(f"{round_trip} ms", len(times), *cells, f"{goal} s")
+        cells = [f"{seconds:.1f} s" for seconds in (median(times), max(times))]
+        table.add(f"{round_trip} ms", len(times), *cells)
     yield table

@@ -14,7 +14,6 @@ from suite.page import Table, bold
 DAY = 24
 WEEK = 7 * DAY
 HORIZON = 2 * DAY
-GOAL_ACCURACY = 0.92
 LAGS = np.array([1, 2, 3, 23, 24, 25, 47, 48, 71, 72, 143, 144, 167, 168])
 
 
@@ -93,13 +92,12 @@ def compare(context: Context, series: list[np.ndarray]) -> list[str]:
 
     next_day = actual[:, :DAY]
     wape = np.abs(next_day - ours["mean"].to_numpy()[:, :DAY]).sum() / next_day.sum()
-    return [*cells, bold(f"{1 - wape:.1%}", when=1 - wape < GOAL_ACCURACY)]
+    return [*cells, f"{1 - wape:.1%}"]
 
 
 def measure(context: Context) -> Iterator[Table]:
     coverage = ["In the 80% interval", "In the 95% interval"]
-    accuracy = f"Accuracy (goal: {GOAL_ACCURACY:.0%})"
-    header = ["Data set", "Forecasts", "Watchfire", *OTHER_METHODS, *coverage, accuracy]
+    header = ["Data set", "Forecasts", "Watchfire", *OTHER_METHODS, *coverage, "Accuracy"]
     table = Table("forecasts", header)
     for name, series in {"M4 hourly": m4(context), "Honeypots": honeypots(context)}.items():
         chosen = context.size(series, quick=series[:12])

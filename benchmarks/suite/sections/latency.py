@@ -7,12 +7,10 @@ from statistics import quantiles
 
 from suite.cluster import Api, up
 from suite.context import Context, extract
-from suite.page import Table, at_most
+from suite.page import Table
 from suite.timing import timed
 
 EVENTS_PER_SECOND = 10_000
-GOAL_VERDICT_MILLIS = 50
-GOAL_CHANGE_MILLIS = 100
 ROUND_TRIP_MILLIS = [0, 80]
 
 
@@ -38,16 +36,14 @@ def time_changes(context: Context, round_trip: int) -> list[float]:
 
 
 def measure(context: Context) -> Iterator[Table]:
-    table = Table("latency", ["Latency of", "p50", "p95", "p99", "Goal for p95"])
+    table = Table("latency", ["Latency of", "p50", "p95", "p99"])
 
-    def add(title: str, percentiles: list[float], goal: int) -> None:
-        p50, p95, p99 = percentiles
-        cells = [f"{p50:.0f} ms", at_most(p95, goal, "{:.0f} ms"), f"{p99:.0f} ms"]
-        table.add(title, *cells, f"{goal} ms")
+    def add(title: str, percentiles: list[float]) -> None:
+        table.add(title, *(f"{millis:.0f} ms" for millis in percentiles))
 
     title = f"A verdict, at {EVENTS_PER_SECOND:,} events a second"
-    add(title, time_verdicts(context), GOAL_VERDICT_MILLIS)
+    add(title, time_verdicts(context))
     for round_trip in ROUND_TRIP_MILLIS:
         title = f"A change, with a round trip of {round_trip} ms"
-        add(title, time_changes(context, round_trip), GOAL_CHANGE_MILLIS)
+        add(title, time_changes(context, round_trip))
     yield table

@@ -7,9 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from suite.context import Context, require_programs
-from suite.page import Table, at_most
-
-GOAL_MEGABYTES = 85
+from suite.page import Table
 
 
 def measure(context: Context) -> Iterator[Table]:
@@ -19,13 +17,11 @@ def measure(context: Context) -> Iterator[Table]:
     model = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
 
-    table = Table(
-        "machine", ["Processor", "Cores", "Memory", f"Binary (goal: {GOAL_MEGABYTES} MB)"]
-    )
+    table = Table("machine", ["Processor", "Cores", "Memory", "Binary"])
     table.add(
         model[1] if model else platform.machine(),
         len(os.sched_getaffinity(0)),
         f"{memory / 2**30:.0f} GiB",
-        at_most(megabytes, GOAL_MEGABYTES, "{:.1f} MB"),
+        f"{megabytes:.1f} MB",
     )
     yield table

@@ -6,9 +6,7 @@ from ipaddress import IPv4Address
 from pathlib import Path
 
 from suite.context import Context, require_programs
-from suite.page import Table, at_most
-
-GOAL_MEGABYTES = 120
+from suite.page import Table
 
 
 def write_flows(path: Path, sources: int) -> None:
@@ -26,15 +24,14 @@ def write_flows(path: Path, sources: int) -> None:
 
 def measure(context: Context) -> Iterator[Table]:
     require_programs("time")
-    table = Table("memory", ["Job", "Events", "Peak resident memory", "Goal"])
+    table = Table("memory", ["Job", "Events", "Peak resident memory"])
 
-    def add(title: str, arguments: str, goal: int | None = None) -> None:
+    def add(title: str, arguments: str) -> None:
         # A direct child would inherit the peak of this process.
         detect = [str(context.binary), "detect", "--no-state", "--json", *arguments.split()]
         summary = json.loads(context.run(["time", "--format=%M", "--output=peak", *detect]))
         megabytes = int((context.work / "peak").read_text()) * 1024 / 1e6
-        peak = at_most(megabytes, goal or float("inf"), "{:.0f} MB")
-        table.add(title, summary["intake"]["events"], peak, f"{goal} MB" if goal else "–")
+        table.add(title, summary["intake"]["events"], f"{megabytes:.0f} MB")
 
     hours = context.size(32, quick=1)
     context.watchfire(f"generate --out short --rate 1 --campaign scan --hours {hours}")
@@ -42,7 +39,7 @@ def measure(context: Context) -> Iterator[Table]:
     context.watchfire("train short --output mixed.model")
     write_flows(context.work / "conn.json", context.size(1_000_000, quick=10_000))
 
-    add("`detect`, mixed logs, training during the run", "short", GOAL_MEGABYTES)
+    add("`detect`, mixed logs, training during the run", "short")
     add("`detect --model`, the same logs", "short --model mixed.model")
     add("`detect --model`, five times as many hours", "long --model mixed.model")
     add("`detect`, each connection from another address", "conn.json")

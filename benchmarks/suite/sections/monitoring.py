@@ -8,10 +8,9 @@ from statistics import median
 
 from suite.cluster import Api, up
 from suite.context import Context, SectionError
-from suite.page import Table, at_most
+from suite.page import Table
 
 SCRAPE_SECONDS = 1
-GOAL_OVERHEAD = 0.02
 
 
 class Collector(BaseHTTPRequestHandler):
@@ -76,7 +75,7 @@ def measure(context: Context) -> Iterator[Table]:
     def describe(runs: list[float]) -> str:
         return f"{median(runs):.2f} s ({min(runs):.2f} to {max(runs):.2f})"
 
-    overhead = at_most(median(monitored) / median(plain) - 1, GOAL_OVERHEAD, "{:.1%}")
-    table = Table("monitoring", ["Unmonitored", "Monitored", "Overhead", "Goal"])
-    table.add(describe(plain), describe(monitored), overhead, f"{GOAL_OVERHEAD:.0%}")
+    overhead = median(monitored) / median(plain) - 1
+    table = Table("monitoring", ["Unmonitored", "Monitored", "Overhead"])
+    table.add(describe(plain), describe(monitored), f"{overhead:.1%}")
     yield table

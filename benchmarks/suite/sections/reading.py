@@ -15,8 +15,6 @@ from suite.page import Table, at_most
 from suite.timing import alternate
 
 WINDOWS_SET = "windows-szechuan"
-GOAL_RATIOS = {"search": 1.3, "detect": 4}
-GOAL_MICROS_PER_LINE = 5
 
 # The beginnings of the names that the machine of that set has had.
 COMPUTER_PREFIXES = ["CITA", "WIN-"]
@@ -69,7 +67,7 @@ def convert_with_crate(logs: Path) -> None:
 
 
 def measure(context: Context) -> Iterator[Table]:
-    table = Table("reading", ["Job", "Records", "CPU time", "`evtx` crate", "Result", "Goal"])
+    table = Table("reading", ["Job", "Records", "CPU time", "`evtx` crate", "Result"])
 
     logs = scaled_logs(context, WINDOWS_SET)
     records = context.count("*", logs)
@@ -82,17 +80,17 @@ def measure(context: Context) -> Iterator[Table]:
         },
     )
     crate = times["crate"].cpu
-    for job, goal in GOAL_RATIOS.items():
+    for job in ("search", "detect"):
         cpu = times[job].cpu
-        ratio = at_most(cpu / crate, goal, "{:.2f} times")
+        ratio = at_most(cpu / crate, 1, "{:.2f} times")
         title = f"`{job}`, {WINDOWS_SET}"
-        table.add(title, records, f"{cpu:.2f} s", f"{crate:.2f} s", ratio, f"{goal} times")
+        table.add(title, records, f"{cpu:.2f} s", f"{crate:.2f} s", ratio)
 
     for name in ("web-honeynet", "web-intranet"):
         search = partial(context.count, "*", scaled_logs(context, name))
         lines = search()
         cpu = alternate(context.rounds, {name: search})[name].cpu
-        micros = at_most(cpu * 1e6 / lines, GOAL_MICROS_PER_LINE, "{:.1f} µs a line")
+        micros = f"{cpu * 1e6 / lines:.1f} µs a line"
         title = f"`search`, {name}"
-        table.add(title, lines, f"{cpu:.2f} s", "–", micros, f"{GOAL_MICROS_PER_LINE} µs")
+        table.add(title, lines, f"{cpu:.2f} s", "–", micros)
     yield table

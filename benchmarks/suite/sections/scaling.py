@@ -12,12 +12,10 @@ from dataclasses import dataclass
 
 from suite.cluster import Node, up
 from suite.context import Context
-from suite.page import Table, bold
+from suite.page import Table
 
 NODE_COUNTS = [1, 3, 6]
 OFFICES = range(6)
-# By the number of nodes.
-GOAL_SPEEDUP = {6: 4.5}
 
 
 @dataclass(frozen=True)
@@ -85,7 +83,7 @@ def run(context: Context, nodes: dict[str, Node], is_divided: bool) -> Load:
 
 def measure(context: Context) -> Iterator[Table]:
     events = generate(context)
-    header = ["Layout", "Nodes", "Busiest node", "All nodes", "Events/s", "Speedup", "Goal"]
+    header = ["Layout", "Nodes", "Busiest node", "All nodes", "Events/s", "Speedup"]
     table = Table("scaling", header)
 
     alone = 0.0
@@ -95,14 +93,12 @@ def measure(context: Context) -> Iterator[Table]:
                 load = run(context, nodes, is_divided)
             alone = alone or load.busiest
             speedup = alone / load.busiest
-            goal = None if is_divided else GOAL_SPEEDUP.get(count)
             table.add(
                 title,
                 count,
                 f"{load.busiest:.1f} s",
                 f"{load.total:.1f} s",
                 int(round(events / load.busiest, -3)),
-                bold(f"{speedup:.1f}", when=speedup < (goal or 0)),
-                str(goal or "–"),
+                f"{speedup:.1f}",
             )
     yield table

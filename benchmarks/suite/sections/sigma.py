@@ -14,17 +14,16 @@ class Job:
     title: str
     log: str
     rules: str
-    goal: float
     # Empty for a real log, whose title is the name of its set.
     generator_options: str = ""
     hours: int = 0
 
 
 JOBS = [
-    Job("Windows JSON", "windows.json", "windows", 0.5, "windows --hosts 100 --users 80", 24),
-    Job("Zeek JSON", "conn.json", "network/zeek", 0.8, "zeek-json", 20),
-    Job("windows-otrf-lsass", "events.jsonl", "windows", 0.7),
-    Job("windows-lmd-controller", "sysmon.jsonl", "windows", 0.7),
+    Job("Windows JSON", "windows.json", "windows", "windows --hosts 100 --users 80", 24),
+    Job("Zeek JSON", "conn.json", "network/zeek", "zeek-json", 20),
+    Job("windows-otrf-lsass", "events.jsonl", "windows"),
+    Job("windows-lmd-controller", "sysmon.jsonl", "windows"),
 ]
 # The fastest ones for these rules.
 RSIGMA_OPTIONS = {
@@ -68,15 +67,14 @@ def compare(context: Context, job: Job, table: Table) -> None:
         len(list(rules.rglob("*.yml"))),
         f"{ours:.2f} s",
         f"{theirs:.2f} s",
-        at_most(ours / theirs, job.goal),
-        str(job.goal),
+        at_most(ours / theirs, 1),
     )
 
 
 def measure(context: Context) -> Iterator[Table]:
     require_programs("rsigma")
     peer = context.run(["rsigma", "--version"]).splitlines()[0]
-    table = Table("sigma", ["Log", "Events", "Rules", "Watchfire", peer, "Ratio", "Goal"])
+    table = Table("sigma", ["Log", "Events", "Rules", "Watchfire", peer, "Ratio"])
     for job in JOBS:
         # A real log has only one size.
         if job.generator_options or context.scale == 1:

@@ -20,7 +20,7 @@ from typing import Any
 
 from suite.cluster import Node, up
 from suite.context import TIMEOUT_SECONDS, Argument, Context, SectionError
-from suite.page import Table, at_most
+from suite.page import Table
 from suite.timing import timed
 
 ADDED_REGIONS = ["us", "ap"]
@@ -46,14 +46,14 @@ votes = true
 tls = {{ authorities = "ca.pem", certificate = "{name}.pem", key = "{name}.key" }}
 """
 
-# The measures, each with its goal and its format.
-GOALS = {
-    "Comment and list the queue, p95": (0.2, "{:.2f} s"),
-    "Close and list the queue, p95": (0.2, "{:.2f} s"),
-    "From a break-in to its incident's webhook, maximum": (5, "{:.1f} s"),
-    "Peak memory of a node": (1, "{:.2f} GB"),
-    "From a crash until ingest": (10, "{:.1f} CPU s"),
-    "Databases of a node": (4, "{:.1f} GB"),
+# The measures, each with its format.
+MEASURES = {
+    "Comment and list the queue, p95": "{:.2f} s",
+    "Close and list the queue, p95": "{:.2f} s",
+    "From a break-in to its incident's webhook, maximum": "{:.1f} s",
+    "Peak memory of a node": "{:.2f} GB",
+    "From a crash until ingest": "{:.1f} CPU s",
+    "Databases of a node": "{:.1f} GB",
 }
 
 
@@ -237,7 +237,7 @@ def add_nodes(context: Context, running: ExitStack, founder: Node) -> list[Node]
 def measure_cluster(
     context: Context, api: Api, running: ExitStack, nodes: list[Node]
 ) -> tuple[list[float], Node]:
-    """Returns the values of `GOALS`, and the successor of the first node, which this kills.
+    """Returns the values of `MEASURES`, and the successor of the first node, which this kills.
 
     That node analyzes the logs, so it also holds the evidence.
     """
@@ -251,9 +251,9 @@ def measure_cluster(
 
 
 def to_table(alone: list[float], together: list[float]) -> Table:
-    table = Table("year", ["Measure", "One node", "Three nodes", "Goal"])
-    for (name, (goal, form)), *values in zip(GOALS.items(), alone, together, strict=True):
-        table.add(name, *(at_most(value, goal, form) for value in values), form.format(goal))
+    table = Table("year", ["Measure", "One node", "Three nodes"])
+    for (name, form), *values in zip(MEASURES.items(), alone, together, strict=True):
+        table.add(name, *map(form.format, values))
     return table
 
 
