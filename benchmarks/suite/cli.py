@@ -14,9 +14,9 @@ from pathlib import Path
 from suite import page
 from suite.context import REPOSITORY, Context, SectionError
 
-SECTIONS = """machine real-logs methods recordings captures campaigns tabular noise forecasts speed
-    sigma reading memory archive scaling divisions latency monitoring failover idle large-clusters
-    year api containment chaos""".split()
+SECTIONS = """machine held-out real-logs methods recordings captures campaigns tabular noise
+    forecasts speed sigma reading memory archive scaling divisions latency monitoring failover idle
+    large-clusters year api containment chaos""".split()
 SCALABLE_SECTIONS = ["sigma", "reading", "archive"]
 
 

@@ -111,14 +111,17 @@ def detect_sets(
         yield name, sets[name], context.detect(*arguments, exit_codes=exit_codes)
 
 
-def measure(context: Context) -> Iterator[Table]:
-    scores = {name: score(expected, found) for name, expected, found in detect_sets(context)}
-    scores["Total"] = sum(scores.values(), Counter())
-
+def score_table(name: str, scores: dict[str, Counter[str]]) -> Table:
+    total = sum(scores.values(), Counter[str]())
     header = ["Set", "Events", "Steps reported", "True incidents", "False", "Noise", "Undecided"]
-    table = Table("real-logs", header)
-    for name, counts in scores.items():
+    table = Table(name, header)
+    for title, counts in [*scores.items(), ("Total", total)]:
         unwanted = [errors(counts[verdict]) for verdict in ("false", "noise", "undecided")]
         steps = all_of(counts["found"], counts["steps"])
-        table.add(name, counts["events"], steps, counts["true"], *unwanted)
-    yield table
+        table.add(title, counts["events"], steps, counts["true"], *unwanted)
+    return table
+
+
+def measure(context: Context) -> Iterator[Table]:
+    scores = {name: score(expected, found) for name, expected, found in detect_sets(context)}
+    yield score_table("real-logs", scores)
