@@ -11,7 +11,7 @@ import time
 import traceback
 from pathlib import Path
 
-from suite import page
+from suite import page, summary
 from suite.context import REPOSITORY, Context, SectionError
 
 SECTIONS = """machine held-out real-logs methods recordings captures campaigns tabular noise
@@ -82,6 +82,14 @@ def run_section(name: str, context: Context, results: Path) -> None:
             (results / f"{marker}.md").write_text(text)
 
 
+def publish(results: Path) -> None:
+    tables = {saved.stem: saved.read_text() for saved in results.glob("*.md")}
+    unchanged = [name for name in page.fill_slots(tables) if name != summary.NAME]
+    summary.update()
+    if unchanged:
+        print(f"Not measured with this build: {', '.join(unchanged)}", file=sys.stderr)
+
+
 def main() -> int:
     args = parse_arguments()
     results = results_directory(args.binary)
@@ -106,8 +114,8 @@ def main() -> int:
 
     if not args.quick:
         print(f"The tables are saved in {results}", file=sys.stderr)
-    if args.write and (unchanged := page.update(results)):
-        print(f"Not measured with this build: {', '.join(unchanged)}", file=sys.stderr)
+    if args.write:
+        publish(results)
     if failed:
         print(f"Failed sections: {' '.join(failed)}", file=sys.stderr)
     return 1 if failed else 0

@@ -2,7 +2,6 @@
 
 import re
 from dataclasses import dataclass, field
-from pathlib import Path
 
 from suite.context import REPOSITORY
 
@@ -34,9 +33,9 @@ def bold(text: str, *, when: bool) -> str:
     return f"**{text}**" if when else text
 
 
-def at_most(value: float, goal: float, template: str = "{:.2f}") -> str:
-    """Formats a value, in bold if it exceeds its goal."""
-    return bold(template.format(value), when=value > goal)
+def at_most(value: float, limit: float, template: str = "{:.2f}") -> str:
+    """Formats a value, in bold if it exceeds its limit."""
+    return bold(template.format(value), when=value > limit)
 
 
 def errors(count: int) -> str:
@@ -52,16 +51,16 @@ def all_of(part: int, whole: int) -> str:
     return bold(share(part, whole), when=part < whole)
 
 
-def update(results: Path) -> list[str]:
-    """Copies the saved tables into the page, and returns the names of those that are missing."""
-    missing = []
+def fill_slots(tables: dict[str, str]) -> list[str]:
+    """Copies tables into the page by their names, and returns the names of the other slots."""
+    unchanged = []
 
     def fill(slot: re.Match[str]) -> str:
-        saved = results / f"{slot[1]}.md"
-        if not saved.exists():
-            missing.append(slot[1])
+        name = slot[1]
+        if name not in tables:
+            unchanged.append(name)
             return slot[0]
-        return f"<!-- table {slot[1]} -->\n{saved.read_text()}<!-- end -->"
+        return f"<!-- table {name} -->\n{tables[name]}<!-- end -->"
 
     PAGE.write_text(SLOT.sub(fill, PAGE.read_text()))
-    return missing
+    return unchanged
