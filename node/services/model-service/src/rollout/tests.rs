@@ -20,7 +20,7 @@ use rules::RuleSet;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
-use tokio::task::JoinHandle;
+use tokio::task::{JoinHandle, block_in_place};
 use tokio::time::{Instant, sleep};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -159,8 +159,9 @@ async fn score_forever(
             let context = cross_shard.observe(&batch);
             let bundle = host.bundle_for(sequence, false);
             let rows = (0..batch.events.len() as u32).collect();
+            // On a slow machine, scoring would otherwise occupy the threads that send the reports.
             let ProcessedBatch { features, verdicts, .. } =
-                engine.process(&batch, rows, &context, bundle);
+                block_in_place(|| engine.process(&batch, rows, &context, bundle));
             lock(&bundles_used).extend(verdicts.iter().map(|v| v.bundle));
             watch.on_verdicts(&Arc::new(features), &verdicts, Duration::from_millis(5));
         }
