@@ -479,7 +479,8 @@ impl ControlLog {
 
     /// Changes users or tokens, then drops what belonged to the removed ones.
     fn on_access(&mut self, command: &Command) -> ApplyResult {
-        let is_locked = |log: &Self, name| log.access.users().get(name).is_some_and(|it| it.locked);
+        let is_locked =
+            |log: &Self, name| log.access.users().get(name).is_some_and(|user| user.locked);
         let user = match command {
             Command::PutUser { name, .. } | Command::PutScopedUser { name, .. } => Some(name),
             _ => None,
