@@ -106,6 +106,25 @@ fn undo_goes_to_the_integration_that_made_the_change() {
 }
 
 #[test]
+fn undo_that_fails_on_one_integration_still_reaches_the_others() {
+    let cluster = start_cluster();
+    let providers = [Vendor::Okta; 3].map(Provider::start);
+    let table = |n: usize| format!("[site.actuators.okta{n}]\n{}\n", providers[n].settings);
+    let category = "[site.categories]\nidentity = ['okta0', 'okta1', 'okta2']\n";
+    cluster.set_up_responses(&(category.to_owned() + &table(0) + &table(1) + &table(2)));
+    let run = contain(&cluster, LOGIN);
+    cluster.settle();
+
+    cluster.set_up_responses(&(table(0) + &table(2)));
+    let printed = cluster.run(&format!("respond undo {run}"));
+
+    assert!(printed.contains("integration okta1 made this change"), "{printed}");
+    assert!(printed.contains("undone on okta2, okta0"), "{printed}");
+    let disabled = providers.each_ref().map(|provider| provider.state().is_disabled);
+    assert_eq!(disabled, [false, true, false]);
+}
+
+#[test]
 fn stale_read_does_not_keep_an_account_enabled() {
     let cluster = start_cluster();
     for vendor in VENDORS {

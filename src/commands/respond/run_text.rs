@@ -2,7 +2,7 @@
 
 use super::progress::is_delayed;
 use formatting::visible;
-use response_service::message::{RunDetail, RunState, RunStep, RunSummary, UndoStatus};
+use response_service::message::{RunDetail, RunState, RunStep, RunSummary, StepState, UndoStatus};
 use std::fmt::Write as _;
 
 pub fn format_run(run: &RunSummary) -> String {
@@ -93,6 +93,11 @@ pub fn format_undo(run: &RunDetail) -> String {
     };
 
     let mut text = headline.to_owned();
+    if status == Some(&UndoStatus::Incomplete) {
+        for step in run.steps.iter().filter(|step| step.status == StepState::Failed) {
+            _ = write!(text, "\n  {}: {}", visible(&step.name), visible(&step.result));
+        }
+    }
     text += &format_effects(run);
     text += &format_questions(run);
     if status != Some(&UndoStatus::Undone) {

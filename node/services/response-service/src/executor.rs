@@ -131,8 +131,6 @@ impl ResponseService {
         applied: Vec<AppliedEffect>,
         is_retry: bool,
     ) -> RunInput {
-        let site = self.site_for(context);
-        let now = self.deps.clock.wall();
         let key = undo.action.key.clone();
         // A deliberate bug, enabled only to prove that the simulations detect it.
         if is_live(Mutant::UndoSkipsAction) {
@@ -157,24 +155,68 @@ impl ResponseService {
             return RunInput::UndoFailed { key, reason: error.to_string() };
         }
 
-        let mut site = site.unwrap_or_default();
-        if let Some(placement) = &context.placement {
-            site = match placement.restore(&site, &self.deps.machine) {
-                Ok(site) => site,
-                Err(error) => return RunInput::UndoFailed { key, reason: error.to_string() },
-            };
-        }
-        let execution = ActionExecution::undo(&context.playbook, &undo.action, applied, &site, now);
-        let step = match execution {
-            Ok(execution) => self.run_execution(execution, &site, context).await,
-            Err(error) => ExecutionStep::Failed(error.to_string()),
+        let site = self.site_for(context).unwrap_or_default();
+        let result = if applied.len() > 1 {
+            self.revert_each(context, &undo.action, applied, &site).await
+        } else {
+            self.revert(context, &undo.action, applied, &site).await
         };
-        match step {
-            ExecutionStep::Undone | ExecutionStep::Done(_) => RunInput::Undone { key },
-            ExecutionStep::Failed(reason) | ExecutionStep::Unknown(reason) => {
-                RunInput::UndoFailed { key, reason }
+        match result {
+            Ok(()) => RunInput::Undone { key },
+            Err(reason) => RunInput::UndoFailed { key, reason },
+        }
+    }
+
+    /// Reverts the effects one by one, so that an unusable actuator does not hold up the others.
+    async fn revert_each(
+        &self,
+        context: &ActionContext,
+        action: &ActionRequest,
+        effects: Vec<AppliedEffect>,
+        site: &SiteConfig,
+    ) -> Result<(), String> {
+        let mut reverted = Vec::new();
+        let mut failures = Vec::new();
+        for effect in effects.into_iter().rev() {
+            let actuator = effect.actuator.to_string();
+            let placement = context.placement.as_ref().map(|all| all.only(&actuator));
+            let context = ActionContext { placement, ..context.clone() };
+            match self.revert(&context, action, vec![effect], site).await {
+                Ok(()) => reverted.push(actuator),
+                Err(reason) => failures.push(reason),
             }
-            other => RunInput::UndoFailed { key, reason: format!("{other:?}") },
+        }
+
+        if failures.is_empty() {
+            return Ok(());
+        }
+        if !reverted.is_empty() {
+            failures.push(format!("the action is undone on {}", reverted.join(", ")));
+        }
+        Err(failures.join("; "))
+    }
+
+    /// Reverts `effects` where they were applied, and returns the reason if that fails.
+    async fn revert(
+        &self,
+        context: &ActionContext,
+        action: &ActionRequest,
+        effects: Vec<AppliedEffect>,
+        site: &SiteConfig,
+    ) -> Result<(), String> {
+        let site = match &context.placement {
+            Some(placement) => placement.restore(site, &self.deps.machine),
+            None => Ok(site.clone()),
+        };
+        let site = site.map_err(|error| error.to_string())?;
+
+        let now = self.deps.clock.wall();
+        let execution = ActionExecution::undo(&context.playbook, action, effects, &site, now)
+            .map_err(|error| error.to_string())?;
+        match self.run_execution(execution, &site, context).await {
+            ExecutionStep::Undone | ExecutionStep::Done(_) => Ok(()),
+            ExecutionStep::Failed(reason) | ExecutionStep::Unknown(reason) => Err(reason),
+            other => Err(format!("{other:?}")),
         }
     }
 
