@@ -8,17 +8,31 @@ use crate::support::scenarios::ingest::Site;
 use crate::support::session::between;
 use serde_json::{Value, json};
 
-/// A Jira that finds issues by their label. It accepts `issue BODY` and `comment KEY BODY`.
+/// The names of Jira's transitions, with the categories of the statuses to which they lead.
+const WORKFLOW: [(&str, &str); 3] =
+    [("Start", "indeterminate"), ("Done", "done"), ("To Do", "new")];
+
+/// A Jira that finds issues by their label. It accepts `issue BODY`, `comment KEY BODY` and
+/// `move CATEGORY`.
 fn jira(service: &MockService, head: &str, body: &str) -> (u16, String) {
     let path = head.split(' ').nth(1).unwrap_or_default();
     let issues = issues(service);
     if path.ends_with("/search/jql") {
         let label = between(body, "labels = \\\"", "\\");
         let found = issues.iter().position(|issue| issue.contains(label));
-        let found = found.map(|index| json!({ "key": format!("SOC-{}", index + 1) }));
+        let fields = json!({ "status": { "statusCategory": { "key": category(service) } } });
+        let found = found.map(|at| json!({ "key": format!("SOC-{}", at + 1), "fields": fields }));
         (200, json!({ "issues": Vec::from_iter(found) }).to_string())
     } else if path.ends_with("/myself") {
         (200, json!({ "accountId": "ann" }).to_string())
+    } else if path.ends_with("/transitions") && head.starts_with("GET") {
+        let transitions = WORKFLOW.map(|(name, key)| {
+            json!({ "id": key, "name": name, "to": { "statusCategory": { "key": key } } })
+        });
+        (200, json!({ "transitions": transitions }).to_string())
+    } else if path.ends_with("/transitions") {
+        service.accept(&format!("move {}", between(body, "\"id\":\"", "\"")));
+        (200, "{}".into())
     } else if path.ends_with("/comment") {
         service.accept(&format!("comment {} {body}", between(path, "issue/", "/")));
         (201, "{}".into())
@@ -32,10 +46,18 @@ fn issues(jira: &MockService) -> Vec<String> {
     jira.accepted().into_iter().filter(|message| message.starts_with("issue ")).collect()
 }
 
-fn add_jira(site: &Site) -> MockService {
+/// Returns the category of the status to which an issue was last moved.
+fn category(jira: &MockService) -> String {
+    let accepted = jira.accepted();
+    let last_move = accepted.iter().rev().find_map(|message| message.strip_prefix("move "));
+    last_move.unwrap_or("new").to_owned()
+}
+
+fn add_jira(site: &Site, options: &str) -> MockService {
     let tickets = MockService::http(jira);
     let account = "--project SOC --user ann@a.example --token secret";
-    site.cluster.add(&format!("tickets jira http://{} {account} --plain", tickets.address));
+    let address = &tickets.address;
+    site.cluster.add(&format!("tickets jira http://{address} {account} --plain{options}"));
     site.cluster.settle();
     tickets
 }
@@ -62,7 +84,7 @@ fn add_blocking(site: &Site, firewall: &MockService) {
 fn ticket_leads_to_the_incident_its_victim_and_the_block() {
     let site = Site::start();
     let cluster = &site.cluster;
-    let tickets = add_jira(&site);
+    let tickets = add_jira(&site, "");
     let firewall = MockService::recorder();
     add_blocking(&site, &firewall);
 
@@ -97,7 +119,7 @@ fn escalation_by_an_analyst_and_reminders_update_one_ticket() {
         nodes.configure_all("[response_targets]\ncritical = { close_minutes = 1 }");
     });
     let cluster = &site.cluster;
-    let tickets = add_jira(&site);
+    let tickets = add_jira(&site, "");
     send(&site, &guesses("45.0.0.9", "root", "gate1", 30));
     cluster.settle();
     let incidents = cluster.get(0, "/api/v1/incidents");
@@ -121,4 +143,28 @@ fn escalation_by_an_analyst_and_reminders_update_one_ticket() {
     let all = tickets.accepted();
     assert!(all.last().unwrap().contains("true positive"), "{all:#?}");
     assert!(all[1..].iter().all(|message| message.starts_with("comment SOC-1 ")), "{all:#?}");
+}
+
+#[test]
+fn reopened_incident_reopens_its_ticket() {
+    let site = Site::start();
+    let cluster = &site.cluster;
+    let tickets = add_jira(&site, " --transition Done");
+    send(&site, &break_in());
+    cluster.settle();
+    let incidents = cluster.get(0, "/api/v1/incidents");
+    let id = items(&incidents).next().unwrap()["id"].as_str().unwrap();
+    let patch = |change: Value| {
+        let (status, body) = cluster.request(1, &format!("PATCH /api/v1/incidents/{id}"), &change);
+        assert_eq!(status, 200, "{body}");
+        cluster.settle();
+    };
+
+    patch(json!({ "status": "closed", "reason": "true_positive" }));
+    assert_eq!(category(&tickets), "done");
+    patch(json!({ "status": "open" }));
+
+    assert_eq!(category(&tickets), "new");
+    tickets.wait_for("Critical (reopened): ");
+    assert_eq!(issues(&tickets).len(), 1);
 }

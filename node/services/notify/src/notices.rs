@@ -33,6 +33,8 @@ pub enum NoticeReason {
     Escalated(Severity),
     /// All of its findings are closed.
     Closed,
+    /// The incident is open again, after people were told that it was closed.
+    Reopened,
     /// A summary of this many further incidents over the rate limit.
     Overflow(usize),
 }
@@ -148,6 +150,7 @@ impl IncidentNotice {
                 format!("{severity} (was {}): {title}", before.name().to_lowercase())
             }
             NoticeReason::Closed => format!("Closed: {title}"),
+            NoticeReason::Reopened => format!("{severity} (reopened): {title}"),
             NoticeReason::Overflow(more) => {
                 format!("{more} more incidents, up to {severity} severity")
             }
@@ -320,7 +323,9 @@ impl Ticket<'_> {
         }
 
         let lead = self.members.iter().min_by_key(|member| (!member.is_lead(), member.record.id));
-        self.reason().zip(lead.map(|member| member.record.id)).into_iter().collect()
+        let Some((reason, lead)) = self.reason().zip(lead) else { return Vec::new() };
+        let was_closed = lead.is_lead() && !self.leads_open_ticket(lead);
+        vec![(if was_closed { NoticeReason::Reopened } else { reason }, lead.record.id)]
     }
 
     fn leads_open_ticket(&self, member: &TrackedFinding) -> bool {

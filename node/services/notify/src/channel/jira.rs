@@ -150,14 +150,23 @@ impl JiraChannel {
         json!({ "fields": fields })
     }
 
-    /// Lists the issue's transitions, then applies the closing one. `responses` are those to these
-    /// two requests. A failure counts as a partial success and is only logged, because a retry
-    /// would repeat the comment.
-    fn close(&self, key: &str, responses: &[ChannelResponse]) -> DeliveryStep {
-        let Some(name) = &self.transition else { return DeliveryStep::Done(SendOutcome::Accepted) };
+    /// Lists the issue's transitions, then applies the one to `target`. `responses` are those to
+    /// these two requests. A failure counts as a partial success and is only logged, because a
+    /// retry would repeat the comment.
+    fn move_issue(
+        &self,
+        key: &str,
+        target: Target<'_>,
+        responses: &[ChannelResponse],
+    ) -> DeliveryStep {
         let path = format!("issue/{key}/transitions");
         let skipped = |reason: &str| {
-            let reason = format!("{key} was not moved with the transition {name:?}: {reason}");
+            let reason = match target {
+                Target::Closed(name) => {
+                    format!("{key} was not moved with the transition {name:?}: {reason}")
+                }
+                Target::Open => format!("{key} was not reopened: {reason}"),
+            };
             DeliveryStep::Done(SendOutcome::Partial(vec![(0, reason)]))
         };
 
@@ -166,10 +175,7 @@ impl JiraChannel {
             [.., last] if !(200..300).contains(&last.status) => skipped(&last.error_text()),
             [listed] => {
                 let listed: Value = serde_json::from_slice(&listed.body).unwrap_or_default();
-                let is_named = |transition: &&Value| {
-                    transition["name"].as_str().is_some_and(|own| own.eq_ignore_ascii_case(name))
-                };
-                match listed["transitions"].as_array().into_iter().flatten().find(is_named) {
+                match listed["transitions"].as_array().and_then(|all| target.choose(all)) {
                     Some(found) => {
                         self.request(&path, &json!({ "transition": { "id": found["id"] } }))
                     }
@@ -179,6 +185,46 @@ impl JiraChannel {
             _ => DeliveryStep::Done(SendOutcome::Accepted),
         }
     }
+
+    /// Returns where a notice moves the issue that the search has `found`. Issues are moved only if
+    /// the channel has a closing transition.
+    fn target(&self, notice: &IncidentNotice, found: &ChannelResponse) -> Option<Target<'_>> {
+        let closing = self.transition.as_deref()?;
+        match notice.reason {
+            NoticeReason::Closed => Some(Target::Closed(closing)),
+            // A person may have reopened the issue already, and chosen its status.
+            NoticeReason::Reopened if is_done(found) => Some(Target::Open),
+            _ => None,
+        }
+    }
+}
+
+/// The status to which an issue is moved.
+#[derive(Clone, Copy)]
+enum Target<'a> {
+    /// The status to which the transition of this name leads.
+    Closed(&'a str),
+    /// A status of the category "To Do", or else of "In Progress". All workflows share these.
+    Open,
+}
+
+impl Target<'_> {
+    fn choose(self, transitions: &[Value]) -> Option<&Value> {
+        match self {
+            Self::Closed(name) => transitions.iter().find(|transition| {
+                transition["name"].as_str().is_some_and(|own| own.eq_ignore_ascii_case(name))
+            }),
+            Self::Open => ["new", "indeterminate"].into_iter().find_map(|category| {
+                transitions.iter().find(|own| own["to"]["statusCategory"]["key"] == category)
+            }),
+        }
+    }
+}
+
+/// Returns whether the issue that a search has found has a status of the category "Done".
+fn is_done(found: &ChannelResponse) -> bool {
+    let body: Value = serde_json::from_slice(&found.body).unwrap_or_default();
+    body["issues"][0]["fields"]["status"]["statusCategory"]["key"] == "done"
 }
 
 /// Returns the label of an incident's issue. `lead` is the finding that identifies the incident.
@@ -264,11 +310,11 @@ impl HumanChannel for JiraChannel {
 
     /// Returns the next request, given the responses so far. It searches for the incident's issue
     /// first, since an earlier response may have been lost. Then it creates the issue or comments
-    /// on it, and closes it if the incident is closed.
+    /// on it, and closes or reopens it with its incident.
     fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep {
         let [found, rest @ ..] = ctx.responses else {
             let jql = format!("project = \"{}\" AND labels = \"{}\"", self.project, label(notice));
-            let query = json!({ "jql": jql, "fields": ["summary"], "maxResults": 1 });
+            let query = json!({ "jql": jql, "fields": ["status"], "maxResults": 1 });
             return self.request(if self.data_center { "search" } else { "search/jql" }, &query);
         };
         if found.status != 200 {
@@ -295,8 +341,8 @@ impl HumanChannel for JiraChannel {
             (_, [written, myself @ ..]) if !(200..300).contains(&written.status) => {
                 self.failure(written, myself.first())
             }
-            (Some(key), [_written, rest @ ..]) if notice.reason == NoticeReason::Closed => {
-                self.close(key, rest)
+            (Some(key), [_written, rest @ ..]) if let Some(target) = self.target(notice, found) => {
+                self.move_issue(key, target, rest)
             }
             _ => DeliveryStep::Done(SendOutcome::Accepted),
         }
