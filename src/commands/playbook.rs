@@ -110,6 +110,8 @@ pub enum SamplePlaybook {
     RevokeIamSessions,
     /// Deactivate an AWS access key until undone
     DeactivateAccessKey,
+    /// Lock a Linux account until undone
+    LockAccount,
     /// End the sessions of a Linux account with a declared program
     EndSessions,
 }
@@ -134,6 +136,7 @@ impl SamplePlaybook {
             Self::DeactivateAccessKey => {
                 include_str!("../../content/playbooks/deactivate-access-key.json")
             }
+            Self::LockAccount => include_str!("../../content/playbooks/lock-account.json"),
             Self::EndSessions => include_str!("../../content/playbooks/end-sessions.json"),
         }
     }

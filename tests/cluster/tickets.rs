@@ -1,6 +1,7 @@
 //! Follows an intrusion from the log to its ticket and its response.
 
 use crate::noise::{INTRUDER, break_in, guesses, send};
+use crate::support::command::output;
 use crate::support::mock::MockService;
 use crate::support::queries::items;
 use crate::support::scenarios::incident_pages::Page;
@@ -167,4 +168,25 @@ fn reopened_incident_reopens_its_ticket() {
     assert_eq!(category(&tickets), "new");
     tickets.wait_for("Critical (reopened): ");
     assert_eq!(issues(&tickets).len(), 1);
+}
+
+#[test]
+fn break_in_to_a_linux_account_offers_its_lock() {
+    let site = Site::start();
+    let cluster = &site.cluster;
+    cluster
+        .set_up_responses("site.categories.linux = ['db1']\nsite.actuators.db1.type = 'accounts'");
+    let sample = cluster.run("playbook sample lock-account");
+    std::fs::write(cluster.dir().join("sample.json"), sample).unwrap();
+    cluster.run("playbook publish sample.json");
+    output(cluster.dir(), &["playbook", "activate", "lock account", "1"]);
+
+    send(&site, &break_in().replace("root", "anna"));
+    cluster.settle();
+
+    let incidents = cluster.get(0, "/api/v1/incidents");
+    let id = items(&incidents).next().unwrap()["id"].as_str().unwrap();
+    let proposed = cluster.run(&format!("respond propose {id}"));
+    assert!(proposed.contains("Lock account \"anna\" on db1"), "{proposed}");
+    assert!(proposed.contains("next: watchfire respond run \"lock account\""), "{proposed}");
 }
