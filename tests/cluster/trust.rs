@@ -7,6 +7,7 @@ use crate::support::cluster::Cluster;
 use crate::support::logs::now;
 use crate::support::mock::MockService;
 use crate::support::ports::reserve_ports;
+use crate::support::queries::findings;
 use crate::support::scenarios::ingest::Site;
 use crate::support::wait::until;
 use serde_json::json;
@@ -131,4 +132,19 @@ fn connection_from_outside_the_senders_is_refused() {
         cluster.run("cluster status").contains("not in `senders`").then_some(())
     });
     assert!(!cluster.run("findings list").contains(INTRUDER));
+}
+
+#[test]
+fn evidence_from_a_listener_has_no_line_number() {
+    let (site, address) = start_with_listener("");
+    send_syslog(&address, &break_in());
+
+    let id = until("the break-in is reported", || {
+        Some(findings(site.cluster.dir(), &[]).first()?["id"].as_str()?.to_owned())
+    });
+    site.cluster.settle();
+
+    let explained = site.cluster.run(&format!("explain {id}"));
+    let source = explained.lines().find(|line| line.contains("source: syslog#")).unwrap();
+    assert!(!source.contains("line"), "{source}");
 }

@@ -4,9 +4,8 @@
 //! detailed reasons. A *contribution* is one feature's share of the score.
 
 use super::evidence::{is_superseded, rule_name};
-use super::words::{absence, abstention};
 use crate::terminal::lines::wrap;
-use crate::words::{describe_baseline, odds};
+use crate::words::{absence, abstention, describe_baseline, line_in_log, odds};
 use detection::dossier::{Dossier, Verification};
 use domain::evidence::matched_rules;
 use domain::technique;
@@ -92,7 +91,8 @@ fn write_heading(
 }
 
 fn write_example(out: &mut String, example: &Example) -> fmt::Result {
-    writeln!(out, "  source: {} line {}", visible(&example.source), example.position.line)?;
+    let line = line_in_log(example).map_or_else(String::new, |line| format!(" line {line}"));
+    writeln!(out, "  source: {}{line}", visible(&example.source))?;
     writeln!(out, "  {}", visible(&example.raw))?;
     for (name, value) in &example.context {
         writeln!(out, "  context: {} = {}", visible(name), visible(value))?;

@@ -1,7 +1,7 @@
 //! Describes votes, drift and unrecognized records for reports.
 
 use domain::verdict::{Absence, Abstention};
-use domain::{Ballot, Contribution, DetectorKind, Verdict, Vote};
+use domain::{Ballot, Contribution, DetectorKind, Example, Verdict, Vote};
 use formatting::{list, number, plural, time, truncate, value, visible};
 use host::datagrams::LossReason;
 use models::drift::{DriftKind, DriftStatus};
@@ -16,6 +16,13 @@ pub fn shed_reason(key: &str) -> &str {
         LossReason::Kernel => "dropped by the kernel",
         LossReason::Other(_) => key,
     }
+}
+
+/// Returns the line of its log on which an example starts. Messages that a node has received from
+/// the network have no lines: their numbers start again with each batch.
+pub fn line_in_log(example: &Example) -> Option<u64> {
+    let is_message = matches!(example.source.split_once('#'), Some(("syslog" | "netflow", _)));
+    (!is_message).then_some(example.position.line)
 }
 
 /// The features that a table lists for one verdict. Later ones barely affect the score.

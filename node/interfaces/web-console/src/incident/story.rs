@@ -21,6 +21,7 @@ use incidents::story::Story;
 use maud::{Markup, html};
 use pipeline::explanation::ExplainedVerdict;
 use report::story::{MAX_PAGE_LINES, story_html};
+use report::words::line_in_log;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -235,7 +236,7 @@ fn raw_record(case: &Case<'_>, example: &Example, is_expanded: bool) -> Markup {
                 b { (visible(main_rule(example).unwrap_or("Anomaly"))) } " "
                 span.soft {
                     (time(example.time)) " · " (visible(&example.source))
-                    ", line " (number(example.position.line))
+                    @if let Some(line) = line_in_log(example) { ", line " (number(line)) }
                 }
             }
 
