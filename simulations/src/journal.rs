@@ -333,6 +333,23 @@ pub enum JournalEvent {
     },
 }
 
+impl JournalEvent {
+    /// Returns whether this describes a node's final state for the invariants, and is no event.
+    pub const fn is_final_state(&self) -> bool {
+        matches!(
+            self,
+            Self::LatestTriage { .. }
+                | Self::IncidentResolved { .. }
+                | Self::Counted { .. }
+                | Self::State { .. }
+                | Self::TreeDiffers(_)
+                | Self::Promised(_)
+                | Self::Ledger { .. }
+                | Self::StoredVerdicts { .. }
+        )
+    }
+}
+
 /// A journal entry.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct JournalEntry {

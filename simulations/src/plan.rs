@@ -229,6 +229,13 @@ pub struct PlannedFault {
     pub action: FaultAction,
 }
 
+impl PlannedFault {
+    /// Returns the fault's ID and kind, such as `fault-1: pause`.
+    pub fn label(&self) -> String {
+        format!("{}: {}", self.id, export::kind(&self.action).name())
+    }
+}
+
 /// The complete description of one run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Plan {

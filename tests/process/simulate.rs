@@ -144,6 +144,19 @@ fn experiment_without_a_world_stays_virtual_and_states_the_limits() {
 }
 
 #[test]
+fn report_names_its_faults_and_replay_ends_with_events() {
+    let dir = experiment("[[fault]]\nkind = 'pause'\nat = '2s'\nfor = '1s'\ntarget = 'any:1'\n");
+    let dir = dir.path();
+
+    output(dir, &RUN_IN_PROCESS);
+    let replayed = output(dir, &["simulate", "replay", REPORT]);
+
+    let page = fs::read_to_string(dir.join("simulate-reports/mine-1.html")).unwrap();
+    assert!(page.contains("<td>fault-1: pause</td>"));
+    assert!(!replayed.contains("\"kept\""), "{replayed}");
+}
+
+#[test]
 fn replay_that_differs_is_inconclusive_and_names_the_needed_build() {
     let dir = experiment("");
     let dir = dir.path();

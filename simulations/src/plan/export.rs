@@ -151,7 +151,7 @@ fn fault(plan: &Plan, planned: &PlannedFault) -> FaultOptions {
     options
 }
 
-const fn kind(action: &FaultAction) -> FaultKind {
+pub(super) const fn kind(action: &FaultAction) -> FaultKind {
     match action {
         FaultAction::Partition(..) => FaultKind::Partition,
         FaultAction::Flap(..) => FaultKind::Flap,

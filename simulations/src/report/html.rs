@@ -4,7 +4,7 @@ mod svg;
 
 use super::{ReportEntry, RunReport, format_measure};
 use crate::experiment::WorldKind;
-use crate::plan::Micros;
+use crate::plan::{Micros, PlannedFault};
 use crate::run::{Run, RunVerdict};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
@@ -146,6 +146,9 @@ fn invariants(file: &RunReport) -> Markup {
 }
 
 fn faults(file: &RunReport) -> Markup {
+    let label =
+        |id: &str| file.plan.faults.iter().find(|own| own.id == id).map(PlannedFault::label);
+
     html! {
         h2 { "Faults" }
         @if file.recovery.is_empty() { p.soft { "No faults were injected." } }
@@ -154,7 +157,7 @@ fn faults(file: &RunReport) -> Markup {
                 tr { th { "Fault" } th.n { "Start" } th.n { "Time to reassign workloads" } }
                 @for fault in &file.recovery {
                     tr {
-                        td { (fault.fault) }
+                        td { (label(&fault.fault).unwrap_or_default()) }
                         td.n { (seconds(fault.at)) }
                         td.n {
                             @match fault.disturbed_ms {

@@ -64,8 +64,7 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
         }
     };
 
-    let before = run.journal.entries.partition_point(|entry| entry.at <= until);
-    show(&file.plan, &run.journal.entries[..before], until, arguments);
+    show(&run, until, arguments);
     show_states(&states);
     if let Some((id, CheckResult::Broken { at, message: detail, .. })) = broken {
         println!("\n{id} violated at {:.6} s: {detail}", *at as f64 / 1e6);
@@ -133,11 +132,7 @@ fn replay_real(file: &RunReport, arguments: &ReplayArgs) -> Result<RunVerdict> {
 
     let broken = run.first_violation();
     let end = arguments.until.or(violation_time(&run)).unwrap_or_else(|| file.plan.end());
-    println!("the last events before {:.6} s:", end as f64 / 1e6);
-    let upto = run.journal.entries.partition_point(|entry| entry.at <= end);
-    for entry in &run.journal.entries[upto.saturating_sub(arguments.last)..upto] {
-        println!("{}", format_entry(&file.plan, entry));
-    }
+    show(&run, end, arguments);
 
     let verdict = run.verdict();
     let before = multi_seed::verdict_name(file.verdict);
@@ -176,12 +171,19 @@ pub fn format_entry(plan: &Plan, entry: &JournalEntry) -> String {
     format!("{:12.6} s  {actor:10} {detail}", entry.at as f64 / 1e6)
 }
 
-/// Prints the last entries. With `--step`, waits for Enter after each, until the input ends.
-fn show(plan: &Plan, entries: &[JournalEntry], until: u64, arguments: &ReplayArgs) {
+/// Prints the last events. With `--step`, waits for Enter after each, until the input ends.
+fn show(run: &Run, until: u64, arguments: &ReplayArgs) {
+    let mut entries: Vec<&JournalEntry> = run.journal.entries.iter().collect();
+    entries.retain(|entry| entry.at <= until);
+    // The final state matters only as the evidence for a violation.
+    if run.first_violation().is_none() {
+        entries.retain(|entry| !entry.event.is_final_state());
+    }
+
     let first = entries.len().saturating_sub(arguments.last);
     println!("\nthe last events before {:.6} s:", until as f64 / 1e6);
     for entry in &entries[first..] {
-        println!("{}", format_entry(plan, entry));
+        println!("{}", format_entry(&run.plan, entry));
         if arguments.step {
             let _ = std::io::stdout().flush();
             let mut line = String::new();

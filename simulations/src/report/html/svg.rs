@@ -143,26 +143,26 @@ struct FaultSpan {
     to: Micros,
 }
 
-struct FaultLabel<'a> {
+struct FaultLabel {
     x: f64,
     y: f64,
-    id: &'a str,
+    text: String,
 }
 
 /// Places each fault's label in the first row that has space. A label that does not fit is omitted,
 /// and remains available as its band's tooltip.
-fn fault_labels<'a>(run: &'a Run, spans: &[FaultSpan], scale: &Scale) -> Vec<FaultLabel<'a>> {
+fn fault_labels(run: &Run, spans: &[FaultSpan], scale: &Scale) -> Vec<FaultLabel> {
     let mut starts: Vec<_> = spans.iter().map(|span| (span.from, span.fault)).collect();
     starts.sort_unstable();
 
     let mut row_ends = [0.0; 2];
     let mut labels = Vec::new();
     for (from, fault) in starts {
-        let id = run.plan.faults[fault].id.as_str();
+        let text = run.plan.faults[fault].label();
         let x = scale.x(from);
         if let Some(row) = row_ends.iter().position(|end| *end <= x) {
-            row_ends[row] = x + CHAR_WIDTH * (id.len() + 1) as f64;
-            labels.push(FaultLabel { x, y: 10.0 + 11.0 * row as f64, id });
+            row_ends[row] = x + CHAR_WIDTH * (text.len() + 1) as f64;
+            labels.push(FaultLabel { x, y: 10.0 + 11.0 * row as f64, text });
         }
     }
     labels
@@ -203,14 +203,14 @@ fn bands(run: &Run, scale: &Scale, bottom: f64) -> Markup {
 
     html! {
         @for FaultSpan { fault, from, to } in &spans {
-            @let id = &run.plan.faults[*fault].id;
+            @let label = run.plan.faults[*fault].label();
             rect.band x=(scale.x(*from)) y=(TOP) width=(scale.width(*from, *to))
                 height=(bottom - TOP) {
-                title { (id) ": " (from / 1_000) " to " (to / 1_000) " ms" }
+                title { (label) ", " (from / 1_000) " to " (to / 1_000) " ms" }
             }
         }
         @for label in fault_labels(run, &spans, scale) {
-            text.soft x=(label.x) y=(label.y) { (label.id) }
+            text.soft x=(label.x) y=(label.y) { (label.text) }
         }
         path.heal d=(format!("M{heal} {TOP}V{bottom}")) {}
     }
