@@ -69,9 +69,10 @@ pub struct SecondFactorArgs {
 pub struct InviteArgs {
     /// User name
     name: String,
-    /// Role for a new user; an existing user keeps their role
-    #[arg(long, default_value_t = Role::Viewer)]
-    role: Role,
+    /// Role for a new user; an existing user keeps their role [default: viewer, or admin for a
+    /// first user named admin]
+    #[arg(long)]
+    role: Option<Role>,
     /// Limit a new user's write access to this region; repeatable [default: all regions]
     #[arg(long = "region", value_name = "REGION")]
     regions: Vec<String>,
@@ -150,9 +151,16 @@ async fn require_second_factor(args: &SecondFactorArgs) -> Result<()> {
 
 async fn invite(args: &InviteArgs) -> Result<()> {
     let cluster = args.common.open()?;
+    let access = cluster.access().await?;
+    let role = role_after_sign_in(args, &access);
+    let name = visible(&args.name);
+    if args.role.is_some_and(|wanted| wanted != role) {
+        eprintln!("warning: {name} keeps the role {role}; change it under Manage > Users");
+    }
+
     let secs = api::limits::LINK_TTL_SECS;
     let issued =
-        cluster.create_token(TokenKind::Link, &args.name, args.role, secs, &args.regions).await?;
+        cluster.create_token(TokenKind::Link, &args.name, role, secs, &args.regions).await?;
 
     let url = match &args.url {
         Some(url) => url.trim_end_matches('/').to_owned(),
@@ -166,8 +174,20 @@ async fn invite(args: &InviteArgs) -> Result<()> {
     let id = issued.id.to_string();
     let until = time(issued.until);
     emit(args.common.output, &json!({ "link": link, "id": id, "until": until }), || {
-        format!("{link}\nSingle-use sign-in link for {}, valid until {until}", visible(&args.name))
+        format!("{link}\nSingle-use sign-in link for {name} ({role}), valid until {until}")
     })
+}
+
+/// Returns the role that an invited user will have.
+fn role_after_sign_in(args: &InviteArgs, access: &AccessControl) -> Role {
+    let users = access.users();
+    match (users.get(args.name.as_str()), args.role) {
+        (Some(user), _) => user.role,
+        (None, Some(role)) => role,
+        // This replaces the link of `setup`, and a viewer would leave no administrator.
+        (None, None) if users.is_empty() && args.name == api::FIRST_ADMIN => Role::Admin,
+        (None, None) => Role::Viewer,
+    }
 }
 
 /// Returns the default API URL of the node on this machine that listens for peers at the address

@@ -68,6 +68,21 @@ fn sign_in_by_link(dir: &Path, port: u16) -> String {
 }
 
 #[test]
+fn new_link_for_the_first_administrator_keeps_the_role() {
+    let cluster = Cluster::start();
+
+    let link = cluster.json("access invite admin --output json");
+    let secret = link["link"].as_str().unwrap().split('#').nth(1).unwrap();
+    sign_in(cluster.port, &json!({ "link": secret }));
+
+    assert_eq!(cluster.json("access list --output json")["people"][0]["role"], "admin");
+    assert!(cluster.run("access invite ann").contains("for ann (viewer)"));
+    let again = run(cluster.dir(), &["access", "invite", "admin", "--role", "analyst"]);
+    assert!(text(&again.stdout).contains("for admin (admin)"), "{again:?}");
+    assert!(text(&again.stderr).contains("keeps the role admin"), "{again:?}");
+}
+
+#[test]
 fn password_change_requires_current_password_or_new_link() {
     let temp = tempdir();
     let (dir, port) = (temp.path(), reserve_ports());
