@@ -397,6 +397,26 @@ fn unusable_integration_is_reported_before_it_is_needed() {
     }
 }
 
+#[test]
+fn failed_check_is_resolved_after_a_restart_that_repairs_it() {
+    let cluster = start_cluster();
+    let chat = MockService::recorder();
+    cluster.add(&format!("soc slack http://{}/ --plain", chat.address));
+    let provider = connect(&cluster, Vendor::Okta, &[]);
+    provider.state().is_read_only = true;
+    cluster.run("respond setup response.toml");
+    chat.wait_for("Integration people has failed its check");
+    cluster.settle();
+
+    cluster.nodes.names().iter().for_each(|name| cluster.nodes.kill(name));
+    provider.state().is_read_only = false;
+    cluster.nodes.names().iter().for_each(|name| cluster.nodes.start(name));
+
+    chat.wait_for("Resolved: Integration people");
+    cluster.settle();
+    assert_eq!(chat.accepted().len(), 2, "{:#?}", chat.accepted());
+}
+
 /// Starts a CrowdSec server that accepts its password and every ban.
 fn crowdsec() -> MockService {
     MockService::http(|service, head, body| match head.split(' ').nth(1).unwrap_or_default() {

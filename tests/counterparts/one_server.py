@@ -271,8 +271,7 @@ def back_up(server: Machine) -> None:
 def restore(server: Machine) -> None:
     """Restores the backup on a machine from which everything has been removed."""
     incidents = server.run(example("operations/backup.md", "Restore a single server", {}))
-    assert ATTACKER in incidents, incidents
-    assert "Blocking is ready" in server.run("watchfire setup --allow-blocking")
+    assert ATTACKER in incidents and "Blocking is ready" in incidents, incidents
     server.run("runuser -u watchfire -- test -r /var/lib/watchfire/.ssh/id_ed25519")
     wait_for_events(server, "Failed password for root", 30)
 

@@ -119,14 +119,30 @@ impl Reminders {
         }
 
         let report = self.responses.integration_report();
-        let failing = report.problems.iter().filter(|(_, problems)| !problems.is_empty());
-        let reminders = failing.map(|(name, problems)| Reminder::of_integration(name, problems));
-        self.publish(AlertKind::Integration, reminders);
+        if report.is_complete {
+            self.publish_integrations(&report.problems);
+        }
 
         let now = self.clock.wall();
         if let Some(keys) = self.control_log.read(|log| expiring_keys(log, now)) {
             self.publish(AlertKind::ExpiringKey, keys.iter().map(Reminder::of_key));
         }
+    }
+
+    fn publish_integrations(&self, problems: &BTreeMap<String, Vec<String>>) {
+        let kind = AlertKind::Integration;
+        let reminder =
+            |(name, problems): (&String, &Vec<String>)| Reminder::of_integration(name, problems);
+
+        // The repair may have needed a restart, in which the node forgot the alert. So it assumes
+        // one for every integration, whose end reaches only the channels that know of a failure.
+        let now = self.clock.wall();
+        domain::lock(&self.alerts).entry(kind).or_insert_with(|| {
+            problems.iter().map(|own| reminder(own).into_alert(kind, now)).collect()
+        });
+
+        let failing = problems.iter().filter(|(_, problems)| !problems.is_empty());
+        self.publish(kind, failing.map(reminder));
     }
 
     fn publish(&self, kind: AlertKind, reminders: impl Iterator<Item = Reminder>) {

@@ -23,14 +23,19 @@ impl OpenAlerts {
 
     /// Replaces the current alerts, and returns them together with the ended ones.
     pub fn update(&mut self, current: Vec<Alert>, now: Timestamp) -> Vec<Alert> {
-        let known = std::mem::take(&mut self.0);
-        self.0 = current.into_iter().map(|alert| (alert.name.clone(), alert)).collect();
-        for (name, alert) in known {
+        let known = std::mem::replace(self, Self::from_iter(current));
+        for (name, alert) in known.0 {
             if alert.ended.is_none_or(|at| now.since(at) < RETENTION_SECS) {
                 self.0.entry(name).or_insert_with(|| end(alert, now));
             }
         }
         self.0.values().cloned().collect()
+    }
+}
+
+impl FromIterator<Alert> for OpenAlerts {
+    fn from_iter<I: IntoIterator<Item = Alert>>(alerts: I) -> Self {
+        Self(alerts.into_iter().map(|alert| (alert.name.clone(), alert)).collect())
     }
 }
 
