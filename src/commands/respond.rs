@@ -237,20 +237,27 @@ async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
             return "no active playbooks apply; see `watchfire playbook sample --help`".into();
         }
 
-        let mut text: String = all.iter().map(format_proposal).collect();
-        if let Some(best) = all.first().filter(|proposal| proposal.is_eligible) {
-            let finding = if finding.starts_with("inc-") { &best.finding } else { finding };
-            text += &format!("next: watchfire respond run {:?} --finding {finding}", best.playbook);
-            for (name, value) in &best.values {
-                // Names come from logs, and must stay text when the command is pasted.
-                let quoted = visible(value).replace('\'', r"'\''");
-                let bare = name.strip_prefix("__").and_then(|rest| rest.strip_suffix("__"));
-                let name = bare.filter(|bare| !bare.starts_with("__")).unwrap_or(name);
-                _ = write!(text, " --set {name}='{quoted}'");
-            }
-        }
-        text
+        // The proposals for one party are adjacent, and the best comes first.
+        let mut best: Vec<_> = all.iter().filter(|proposal| proposal.is_eligible).collect();
+        best.dedup_by(|later, earlier| later.party == earlier.party);
+        let commands: Vec<_> = best.iter().map(|best| format_next_command(best, finding)).collect();
+        all.iter().map(format_proposal).collect::<String>() + &commands.join("\n")
     })
+}
+
+/// Formats the command that runs a proposal for the finding or incident `id`.
+fn format_next_command(proposal: &PlaybookProposal, id: &str) -> String {
+    let finding = if id.starts_with("inc-") { &proposal.finding } else { id };
+    let mut text =
+        format!("next: watchfire respond run {:?} --finding {finding}", proposal.playbook);
+    for (name, value) in &proposal.values {
+        // Names come from logs, and must stay text when the command is pasted.
+        let quoted = visible(value).replace('\'', r"'\''");
+        let bare = name.strip_prefix("__").and_then(|rest| rest.strip_suffix("__"));
+        let name = bare.filter(|bare| !bare.starts_with("__")).unwrap_or(name);
+        _ = write!(text, " --set {name}='{quoted}'");
+    }
+    text
 }
 
 fn format_proposal(proposal: &PlaybookProposal) -> String {

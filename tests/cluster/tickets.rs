@@ -174,6 +174,7 @@ fn reopened_incident_reopens_its_ticket() {
 fn break_in_to_a_linux_account_offers_its_lock() {
     let site = Site::start();
     let cluster = &site.cluster;
+    add_blocking(&site, &MockService::recorder());
     cluster
         .set_up_responses("site.categories.linux = ['db1']\nsite.actuators.db1.type = 'accounts'");
     let sample = cluster.run("playbook sample lock-account");
@@ -188,5 +189,10 @@ fn break_in_to_a_linux_account_offers_its_lock() {
     let id = items(&incidents).next().unwrap()["id"].as_str().unwrap();
     let proposed = cluster.run(&format!("respond propose {id}"));
     assert!(proposed.contains("Lock account \"anna\" on db1"), "{proposed}");
-    assert!(proposed.contains("next: watchfire respond run \"lock account\""), "{proposed}");
+    for playbook in ["block", "lock account"] {
+        let command = format!("next: watchfire respond run {playbook:?}");
+        assert!(proposed.contains(&command), "{proposed}");
+    }
+    let html = cluster.sign_in(1, "ann", "admin").wait_for(&format!("/incidents/{id}"), "Lock");
+    assert!(html.contains("<details open><summary><b>lock account"), "{html}");
 }

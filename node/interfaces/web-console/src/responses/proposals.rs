@@ -40,12 +40,13 @@ pub fn proposals(
                 @for (index, proposal) in eligible.iter().enumerate() {
                     @let previous = eligible[..index].last().and_then(|other| other.party.as_ref());
                     @let party = proposal.party.as_ref();
-                    @if let Some(party) = party.filter(|own| previous != Some(own)) {
+                    @let is_best = index == 0 || previous != party;
+                    @if let Some(party) = party.filter(|_| is_best) {
                         p.party {
                             code { (visible(&party.name)) } span.soft { " " (party.role) }
                         }
                     }
-                    (proposal_details(proposal, finding, index == 0, can_write))
+                    (proposal_details(proposal, finding, is_best, can_write))
                 }
                 @if !can_write && !eligible.is_empty() { (role_hint(request, "run playbooks")) }
 
@@ -77,7 +78,7 @@ pub fn proposals(
     }
 }
 
-/// Renders a playbook with its plan and the button that runs it. The best one is expanded.
+/// Renders a playbook with its plan and the button that runs it. A party's best one is expanded.
 fn proposal_details(
     proposal: &PlaybookProposal,
     finding: &str,
