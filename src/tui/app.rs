@@ -144,9 +144,8 @@ impl App {
     /// changes.
     fn refresh_rows(&mut self) {
         let selected_id = self.selected_subject().map(str::to_owned);
-        let (header, mut all) = rows(&self.snapshot, self.page);
-        let filter = self.filter.to_lowercase();
-        all.retain(|row| row.text.to_lowercase().contains(&filter));
+        let (header, all) = rows(&self.snapshot, self.page);
+        let all: Vec<Row> = all.into_iter().filter_map(|row| row.filtered(&self.filter)).collect();
 
         if let Some(index) =
             selected_id.and_then(|id| all.iter().position(|row| row.subject.as_ref() == Some(&id)))

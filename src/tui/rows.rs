@@ -36,11 +36,24 @@ pub struct Row {
     pub text: String,
     /// The ID of the incident or playbook run that the row describes.
     pub subject: Option<String>,
+    /// The text to show without the rows above, if `text` depends on them.
+    standalone_text: Option<String>,
 }
 
 impl Row {
     fn new(urgency: Urgency, text: String) -> Self {
-        Self { urgency, text, subject: None }
+        Self { urgency, text, subject: None, standalone_text: None }
+    }
+
+    /// Returns the row as a filter shows it, if it contains all of the filter's words.
+    pub fn filtered(mut self, filter: &str) -> Option<Self> {
+        if filter.is_empty() {
+            return Some(self);
+        }
+
+        self.text = self.standalone_text.take().unwrap_or(self.text);
+        let text = self.text.to_lowercase();
+        filter.to_lowercase().split_whitespace().all(|word| text.contains(word)).then_some(self)
     }
 }
 
@@ -169,6 +182,7 @@ fn incident_rows(snapshot: &Snapshot, limit: usize) -> (String, Vec<Row>) {
             urgency: severity_urgency(incident.severity),
             text,
             subject: Some(incident.id.to_string()),
+            standalone_text: None,
         }
     };
 
@@ -208,11 +222,15 @@ fn actors(snapshot: &Snapshot) -> Vec<Row> {
         all.push(Row::new(Urgency::Normal, format!("{} ({})", node.node, node.region)));
         for actor in actors {
             let name = indented_name(actor);
-            all.push(Row::new(Urgency::Normal, format!("{name:36} {}", columns(actor))));
+            let mut row = Row::new(Urgency::Normal, format!("{name:36} {}", columns(actor)));
+
+            let full_name = format!("{} {}", node.node, actor.path);
+            let full_text = format!("{full_name:36} {}", columns(actor));
             if !actor.status.is_up() {
-                let name = format!("{} {}", node.node, actor.path);
-                problems.push(Row::new(Urgency::Critical, format!("{name:36} {}", columns(actor))));
+                problems.push(Row::new(Urgency::Critical, full_text.clone()));
             }
+            row.standalone_text = Some(full_text);
+            all.push(row);
         }
     }
     problems.extend(all);

@@ -78,6 +78,9 @@ fn incident_can_be_opened_and_labelled() {
     assert!(incidents().is_empty() && exceptions().contains("ws1.corp.example"));
     terminal.press("u", "undo: done");
     assert!(incidents().len() == 1 && exceptions().starts_with("no exceptions"));
+    terminal.press("3", "eu-1");
+    terminal.press("/eu-1 bayes", "eu-1 node/detection/");
+    terminal.press("Escape", "eu-1 (eu)");
     // A recording shows the same incident without connecting to the cluster.
     terminal.tmux(&["send-keys", "q"]);
     until("the console exits", || terminal.tmux(&["list-sessions"]).is_empty().then_some(()));
