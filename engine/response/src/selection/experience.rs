@@ -58,11 +58,16 @@ pub struct SuccessEstimate {
     pub runs_of_class: i64,
 }
 
+/// The number of runs from which an estimate is shown.
+const MIN_RUNS_SHOWN: i64 = 3;
+
 impl fmt::Display for SuccessEstimate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // The estimate is then only the claim of the playbook's author.
-        if self.runs == 0 && self.runs_of_class == 0 {
-            return f.write_str("No runs yet");
+        // The estimate is then little more than the claim of the playbook's author.
+        match self.runs.max(self.runs_of_class) {
+            0 => return f.write_str("No runs yet"),
+            few @ ..MIN_RUNS_SHOWN => return write!(f, "Only {} so far", runs(few)),
+            _ => {}
         }
         write!(
             f,

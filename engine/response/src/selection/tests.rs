@@ -29,6 +29,14 @@ fn outcome(run: u64, success: bool) -> OutcomeRecord {
 }
 
 #[test]
+fn two_runs_are_too_few_for_an_estimate() {
+    let mut experience = Experience::default();
+    experience.record(outcome(0, true));
+    experience.record(outcome(1, true));
+    assert_eq!(experience.chance("a", &case(), 0.6, NOW).to_string(), "Only 2 runs so far");
+}
+
+#[test]
 fn success_estimate_matches_formula() {
     let mut experience = Experience::default();
     let stated = experience.chance("a", &case(), 0.6, NOW);
