@@ -102,8 +102,8 @@ impl<const WORDS: usize> DistinctSketch<WORDS> {
         // A saturated sketch has no finite estimate, so assume one zero bit.
         let zeros = (WORDS * 64 - ones as usize).max(1);
         // The estimate for m bits is −m · ln(zeros / m). The table is made for the largest sketch,
-        // so the index is scaled up.
-        -((WORDS * 64) as f32) * LN_ZERO_FRACTION[zeros * (MAX_WORDS / WORDS)]
+        // so the index is scaled up. A negation would turn the estimate 0 into -0.
+        (WORDS * 64) as f32 * LN_ZERO_FRACTION[zeros * (MAX_WORDS / WORDS)].abs()
     }
 }
 
@@ -258,6 +258,12 @@ impl Moments {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn empty_sketch_does_not_count_a_negative_zero() {
+        let empty = DistinctSketch::<4>::default();
+        assert_eq!(empty.union_estimate(&empty).to_string(), "0");
+    }
 
     #[test]
     fn distinct_counts_are_close() {
