@@ -19,6 +19,11 @@ use tokio::sync::oneshot;
 type BoxedFuture = Pin<Box<dyn Future<Output = AnyResult> + Send>>;
 type BoxedWork = Box<dyn FnOnce() -> AnyResult + Send>;
 
+/// The time after which an idle thread for blocking work ends. These threads take turns, so with
+/// tokio's ten seconds, steady work keeps all of those that the largest burst has started. Each
+/// holds almost 2 MB of the allocator's pages.
+const THREAD_KEEP_ALIVE: Duration = Duration::from_millis(100);
+
 /// Returns the number of threads that can run at once.
 pub fn cores() -> usize {
     if simulation::is_simulated() {
@@ -140,7 +145,8 @@ impl Runtime {
         if simulation::is_simulated() {
             return Ok(Self(None));
         }
-        Ok(Self(Some(Builder::new_multi_thread().enable_all().build()?)))
+        let mut builder = Builder::new_multi_thread();
+        Ok(Self(Some(builder.enable_all().thread_keep_alive(THREAD_KEEP_ALIVE).build()?)))
     }
 
     pub fn handle(&self) -> Handle {
@@ -158,5 +164,37 @@ impl Runtime {
         if let Some(runtime) = self.0 {
             runtime.shutdown_background();
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::cell::OnceCell;
+    use std::sync::{Arc, Barrier};
+
+    const BURST: usize = 64;
+
+    #[test]
+    fn threads_of_a_burst_end_although_work_continues() {
+        thread_local!(static HELD: OnceCell<Arc<Barrier>> = const { OnceCell::new() });
+        let barrier = Arc::new(Barrier::new(BURST));
+
+        Runtime::new().unwrap().block_on(async {
+            // Each thread of the burst holds the barrier until it ends.
+            for _ in 0..BURST {
+                let barrier = Arc::clone(&barrier);
+                spawn_waiting(move || HELD.with(|held| _ = held.get_or_init(|| barrier).wait()));
+            }
+
+            for _ in 0..1_500 {
+                spawn_blocking(|| ()).await.unwrap();
+                tokio::time::sleep(Duration::from_millis(10)).await;
+                if Arc::strong_count(&barrier) < BURST / 2 {
+                    return;
+                }
+            }
+            panic!("{} threads remain", Arc::strong_count(&barrier) - 1);
+        });
     }
 }
