@@ -112,6 +112,8 @@ impl Activity {
 
     /// Remembers a step. If there are too many, the oldest detail goes, or else the oldest step.
     pub fn remember(&mut self, step: PlainStep) {
+        // Most activities have one step, and `step_bytes` does not count spare capacity.
+        self.recent.reserve_exact(1);
         self.recent.push_back(step);
         if self.recent.len() > MAX_RECENT_STEPS {
             let mut unpinned = self.recent.iter().skip(PINNED_STEPS);
@@ -123,5 +125,20 @@ impl Activity {
     /// Returns the approximate memory of the remembered steps.
     pub fn step_bytes(&self) -> usize {
         self.recent.iter().map(|step| step.event.weight()).sum()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn step_takes_no_more_memory_than_is_counted() {
+        let mut activity = Activity::default();
+
+        let id = StepId { hash: 0, is_major: true };
+        activity.remember(PlainStep { id, event: Match::default() });
+
+        assert_eq!(activity.recent.capacity(), 1);
     }
 }
