@@ -1,6 +1,7 @@
 //! Tests of triage in a region without a quorum, and of the audit log's entries.
 
 use crate::os::TcpStream;
+use crate::os::thread::sleep;
 use crate::support::http::{API_PORT_OFFSET, http_request};
 use crate::support::logs::log_cleared;
 use crate::support::nodes::NODE_NAMES;
@@ -10,6 +11,7 @@ use crate::support::wait::until;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::io::{Read as _, Write as _};
+use std::time::Duration;
 
 /// A user who is signed in at one node.
 struct User {
@@ -173,6 +175,34 @@ fn check_chain(world: &ThreeNodes, user: &User, healed: i64) {
     assert!(printed.contains("to ben (recorded offline on us-1)"), "{printed}");
     assert!(printed.contains("ben tried to set flag cut to 1, but was refused"), "{printed}");
     assert!(!printed.contains("ben set flag"), "{printed}");
+}
+
+#[test]
+fn new_entries_do_not_queue_behind_the_spool() {
+    let (world, tap) = ThreeNodes::start_tapped();
+    let ben = User::sign_in(&world, "ben", 1);
+    let id = ben.attack("web1", 1);
+    world.settle();
+    tap.isolate(Some("us-1"));
+    until("us-1 is detached", || ben.get("health").filter(|it| it["detached"] == true));
+    for _ in 0..100 {
+        ben.call("PATCH", &format!("incidents/{id}"), &json!({ "assignee": "ben" }), 200);
+    }
+
+    tap.isolate(None);
+    // `until` polls too rarely to catch the spool while it empties.
+    let is_emptying = |_| {
+        sleep(Duration::from_millis(2));
+        ben.spooled().is_some_and(|entries| entries < 100)
+    };
+    assert!((0..15_000).any(is_emptying));
+    ben.comment(&id, "meanwhile");
+    assert!(ben.spooled() > Some(0), "the spool was already empty");
+
+    world.settle_all();
+    let log = ben.get("audit").unwrap();
+    let entry = items(&log["entries"]).find(|it| it.to_string().contains("/comments")).unwrap();
+    assert!(!entry.to_string().contains("recorded offline"), "{entry}");
 }
 
 #[test]

@@ -114,8 +114,9 @@ impl AuditSpool {
     /// Commits an entry if that succeeds quickly, and otherwise stores it durably.
     pub async fn record(&self, entry: AuditEntry, has_quorum: bool) -> Result<(), SpoolError> {
         let mut sent = None;
-        // Entries keep their order, so none overtakes those in the spool.
-        if has_quorum && self.waiting() == 0 {
+        // The entry may overtake those in the spool, which commits only one per round trip. If new
+        // entries queued behind them, a few requests a second would fill it.
+        if has_quorum {
             // If the control log has forgotten this client, the next request has a new one.
             let commit = async {
                 loop {
