@@ -45,9 +45,13 @@ fn approved_block_shows_who_approved_and_undid_it() {
     }
     assert_eq!(bans.accepted(), ["POST"]);
     assert!(page.contains("1 response in effect"), "{page}");
-    let rate = || cluster.run(&format!("respond propose {finding}"));
-    cluster.settle();
-    let after_success = between(&rate(), "success rate", ")").to_owned();
+    let assert_success_counts = || {
+        cluster.settle();
+        let compare = ["playbook", "compare", "block address", "block address"];
+        let compared = output(cluster.dir(), &compare);
+        assert!(compared.contains("1 of 1 runs succeeded"), "{compared}");
+    };
+    assert_success_counts();
     assert_eq!(eve.post("respond", &approve).status, 422, "the question is gone");
 
     eve.submit("respond", &[("act", "undo"), ("run", id)]);
@@ -57,7 +61,7 @@ fn approved_block_shows_who_approved_and_undid_it() {
     bob.wait_for(&incident, "name=\"playbook\"");
     let page = ann.wait_for(&incident, "<b>eve</b> undid the response “block address”");
     assert_eq!(page.matches("<b>bob</b> approved the response").count(), 1, "{page}");
-    assert_eq!(between(&rate(), "success rate", ")"), after_success);
+    assert_success_counts();
     assert!(cluster.run("respond list").contains("  undone "));
     assert!(ann.get("/playbooks?name=block%20address").body.contains("deny"));
 
