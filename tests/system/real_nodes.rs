@@ -138,7 +138,8 @@ fn availability_is_measured_through_the_api_and_plotted() {
     require_real_nodes(dir);
     let (cluster, _) = EXPERIMENT.split_once("[[workload]]").unwrap();
     let probes = "[[workload]]\nkind = 'availability'\nrate = '2/s'\nclients = 1\n";
-    fs::write(dir.join("probes.toml"), cluster.replace("9s", "15s") + probes).unwrap();
+    // On an overloaded machine, every request of the first 15 seconds can miss its deadline.
+    fs::write(dir.join("probes.toml"), cluster.replace("9s", "40s") + probes).unwrap();
 
     let printed = run_ok(watchfire(dir).args(["simulate", "run", "probes.toml", "--seeds", "1"]));
 
