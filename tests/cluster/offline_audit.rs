@@ -184,7 +184,7 @@ fn new_entries_do_not_queue_behind_the_spool() {
     let id = ben.attack("web1", 1);
     world.settle();
     tap.isolate(Some("us-1"));
-    until("us-1 is detached", || ben.get("health").filter(|it| it["detached"] == true));
+    until("us-1 is detached", || ben.get("health").filter(|health| health["detached"] == true));
     for _ in 0..100 {
         ben.call("PATCH", &format!("incidents/{id}"), &json!({ "assignee": "ben" }), 200);
     }
@@ -201,7 +201,8 @@ fn new_entries_do_not_queue_behind_the_spool() {
 
     world.settle_all();
     let log = ben.get("audit").unwrap();
-    let entry = items(&log["entries"]).find(|it| it.to_string().contains("/comments")).unwrap();
+    let is_comment = |entry: &&Value| entry.to_string().contains("/comments");
+    let entry = items(&log["entries"]).find(is_comment).unwrap();
     assert!(!entry.to_string().contains("recorded offline"), "{entry}");
 }
 
