@@ -1,4 +1,4 @@
-//! Tests that ordinary days of cloud, identity and web logs are read completely and stay quiet.
+//! Tests that the logs of ordinary days are read completely and stay quiet.
 
 use crate::support::command::{json, output, run, text};
 use crate::support::queries::items;
@@ -39,6 +39,14 @@ fn every_record_is_read_as_a_typed_event() {
     }
 }
 
+/// Returns the severity and title of each incident above Low.
+fn serious_incidents(report: &Value) -> Vec<String> {
+    items(&report["incidents"])
+        .filter(|incident| incident["severity_id"].as_u64() > Some(LOW))
+        .map(|incident| format!("{}: {}", incident["severity"], incident["title"]))
+        .collect()
+}
+
 #[test]
 fn findings_stay_within_the_noise_budget() {
     let temp = tempfile::tempdir().unwrap();
@@ -46,16 +54,23 @@ fn findings_stay_within_the_noise_budget() {
     let report = detect_days(dir, DAYS, &["--output", "found.json"]);
     let events = report["intake"]["events"].as_u64().unwrap() as usize;
     assert!((20_000..60_000).contains(&(events / DAYS)), "{events}");
-    let incidents: Vec<_> = items(&report["incidents"])
-        .filter(|incident| incident["severity_id"].as_u64() > Some(LOW))
-        .map(|incident| format!("{}: {}", incident["severity"], incident["title"]))
-        .collect();
+    let incidents = serious_incidents(&report);
     let low: Vec<_> = (std::fs::read_to_string(dir.join("found.json")).unwrap().lines())
         .map(|line| serde_json::from_str::<Value>(line).unwrap())
         .filter(|finding| finding["severity_id"] == LOW)
         .map(|finding| finding["finding_info"]["analytic"]["name"].to_string())
         .collect();
     assert!(incidents.len() <= DAYS && low.len() <= 10 * DAYS, "{incidents:#?}, Low: {low:#?}");
+}
+
+#[test]
+fn models_that_know_only_the_night_report_browsing_as_low() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    generate(dir, "night", &["--start", "2026-01-06T00:00:00Z", "--hours", "9"]);
+
+    let report = json(dir, &["detect", "night", "--no-state", "--json", "--output", "found.json"]);
+    assert_eq!(serious_incidents(&report), Vec::<String>::new());
 }
 
 #[test]

@@ -48,6 +48,9 @@ const LOW_MARGIN: f32 = 1.0;
 /// A score that exceeds its threshold by at least this has high severity.
 const HIGH_MARGIN: f32 = 3.0;
 
+/// The time from the end of one working day to the start of the next.
+const LONGEST_NIGHT_SECS: f64 = 16.0 * 3_600.0;
+
 /// A rule of at least this severity flags an event without the voters.
 pub const MIN_RULE_SEVERITY: Severity = Severity::Medium;
 
@@ -135,7 +138,7 @@ impl Ensemble {
                     inputs,
                 });
                 let threshold = decision.map_or(f32::INFINITY, |_| voters.thresholds.calibrated);
-                set_severity(verdict, features, position, threshold, voters.knows_only_weekend);
+                set_severity(verdict, features, position, threshold, voters.knows_too_little);
             }
         }
 
@@ -154,8 +157,8 @@ struct BlockVoters<'a> {
     /// `None` if no models score the block. The thresholds are then infinite.
     blend: Option<&'a Blend>,
     thresholds: Thresholds,
-    /// Whether the models have seen only a weekend, which limits their findings to low severity.
-    knows_only_weekend: bool,
+    /// Whether the models' findings are limited to low severity; see [`knows_too_little`].
+    knows_too_little: bool,
 }
 
 impl<'a> BlockVoters<'a> {
@@ -186,9 +189,7 @@ impl<'a> BlockVoters<'a> {
             labelled,
             blend: scoring_models.map(|models| &models.ensemble),
             thresholds,
-            knows_only_weekend: models
-                .map(|models| models.window)
-                .is_some_and(|(first, last)| is_weekend(first, last)),
+            knows_too_little: models.is_some_and(|models| knows_too_little(class, models.window)),
         }
     }
 
@@ -220,7 +221,7 @@ fn set_severity(
     features: &FeatureBatch,
     position: usize,
     threshold: f32,
-    knows_only_weekend: bool,
+    knows_too_little: bool,
 ) {
     let cap = threshold + LOW_MARGIN / 2.0;
     // Most verdicts are settled without reading the event, which has left the cache by now.
@@ -233,7 +234,7 @@ fn set_severity(
     let min_severity = event
         .map_or(MIN_RULE_SEVERITY, |event| min_rule_severity(event, &features.windows[position]));
 
-    if event.is_some_and(|event| knows_only_weekend || is_often_rare(event)) {
+    if event.is_some_and(|event| knows_too_little || is_often_rare(event)) {
         verdict.score = verdict.score.min(cap);
     }
     finalize_verdict(verdict, threshold, min_severity);
@@ -247,8 +248,15 @@ fn is_often_rare(event: &Event) -> bool {
         || event.is_from_access_log()
 }
 
-/// Returns whether a training window lies within one weekend (UTC). Much ordinary activity is new
-/// to such models, so they cannot tell how severe an anomaly is.
+/// Returns whether models that were trained from `first` to `last` may never have seen people at
+/// work. Much ordinary activity is new to them, so they cannot tell how severe an anomaly is.
+fn knows_too_little(class: EventClass, (first, last): (Timestamp, Timestamp)) -> bool {
+    // At night, only programs use the web, and a site's night can be at any hour in UTC.
+    let may_lack_browsing = class == EventClass::Http && last.since(first) < LONGEST_NIGHT_SECS;
+    may_lack_browsing || is_weekend(first, last)
+}
+
+/// Returns whether a training window lies within one weekend (UTC).
 fn is_weekend(first: Timestamp, last: Timestamp) -> bool {
     // The epoch is a Thursday, two days before a Saturday. The window may extend to 08:00 on
     // Monday, because little happens until then.
