@@ -71,6 +71,11 @@ fn models_that_know_only_the_night_report_browsing_as_low() {
 
     let report = json(dir, &["detect", "night", "--no-state", "--json", "--output", "found.json"]);
     assert_eq!(serious_incidents(&report), Vec::<String>::new());
+
+    // The entropy of the path "/" is a negative zero to the models.
+    let findings = std::fs::read_to_string(dir.join("found.json")).unwrap();
+    assert!(findings.contains(r#""uri_entropy","observations":[{"count":1,"value":"0"}]"#));
+    assert!(!findings.contains(r#""value":"-0""#));
 }
 
 #[test]

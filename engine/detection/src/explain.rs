@@ -156,7 +156,8 @@ fn contribution(
     labels: &[Text],
 ) -> Contribution {
     let category = column.checked_sub(block.schema.numeric.len());
-    let value = category.is_none().then(|| block.raw[(row, column)]);
+    // Adding 0 turns -0, which is the entropy of a one-letter text, into 0.
+    let value = category.is_none().then(|| block.raw[(row, column)] + 0.0);
     let label = category.and_then(|index| labels.get(index)).map_or("?", |label| truncate(label));
 
     Contribution {
@@ -164,7 +165,7 @@ fn contribution(
         share,
         observed: value.map_or_else(|| label.into(), |value| value.to_string().into()),
         value,
-        baseline: value.map(|_| models.encoder.baseline(column)),
+        baseline: value.map(|_| models.encoder.baseline(column).map(|percentile| percentile + 0.0)),
         frequency: category
             .map(|index| models.encoder.frequency(index, block.categories[(row, index)])),
     }
