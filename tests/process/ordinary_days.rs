@@ -79,6 +79,17 @@ fn models_that_know_only_the_night_report_browsing_as_low() {
 }
 
 #[test]
+fn morning_logons_are_ordinary_after_a_night_of_monitoring() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let span = ["--start", "2026-01-06T00:00:00Z", "--hours", "10"];
+    generate(dir, "night", &[&["--format", "windows", "--seed", "4"], &span[..]].concat());
+
+    let report = json(dir, &["detect", "night", "--no-state", "--json"]);
+    assert_eq!(serious_incidents(&report), Vec::<String>::new());
+}
+
+#[test]
 fn log_does_not_depend_on_the_other_formats() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();

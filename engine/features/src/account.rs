@@ -60,6 +60,9 @@ const POLICY_REFRESH_SECONDS: f64 = 2.5 * 3_600.0;
 /// Weight of the site-wide novelty rate in an account's own rate, in visits.
 const SITE_PRIOR: f32 = 3.0;
 
+/// An account that keeps up more visits per hour than this belongs to a program, such as a monitor.
+const MAX_PERSON_VISITS_PER_HOUR: f64 = 30.0;
+
 /// Minimum travel time in seconds, to allow for clock skew between logs.
 const MIN_TRAVEL_SECONDS: f64 = 60.0;
 
@@ -91,7 +94,7 @@ impl SeenItems {
 }
 
 /// The site-wide rate at which accounts use new hosts and sources. It starts high and falls with
-/// time, and is the prior for accounts without history.
+/// time, and is the prior for accounts without history. Programs do not count towards it.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct SiteNovelty {
     new: u32,
@@ -326,6 +329,9 @@ impl AccountState {
         window: &mut WindowValues,
     ) {
         if auth.activity == AuthActivity::Logon {
+            // One program's rounds would make the site look settled before people come to work.
+            let site = if self.is_program(event.time) { &mut site.clone() } else { site };
+
             let places = self.place_counts();
             let evidence = if is_local(event) {
                 // A local logon is no evidence, so the results are discarded. The host must still
@@ -351,6 +357,12 @@ impl AccountState {
         self.logons = self.logons.saturating_add(1);
         let hour = hour_of_day(event.time);
         self.by_hour[hour] = self.by_hour[hour].saturating_add(1);
+    }
+
+    /// Returns whether the account has made more visits by `time` than a person would.
+    fn is_program(&self, time: Timestamp) -> bool {
+        let hours = (time.since(self.first) / HOUR).max(1.0);
+        f64::from(self.visits) > MAX_PERSON_VISITS_PER_HOUR * hours
     }
 
     /// Returns the numbers of known hosts and of known sources.
@@ -581,6 +593,20 @@ mod tests {
             (visits(SiteNovelty::default()), SiteNovelty { new: 60, visits: 3_000 });
         assert!(fresh < 1.5, "{fresh}");
         assert!(visits(known) > 6.0, "{}", visits(known));
+    }
+
+    #[test]
+    fn busy_program_does_not_make_a_site_established() {
+        let (mut monitor, mut site) = (AccountState::default(), SiteNovelty::default());
+        for visit in 0..3_000 {
+            let round = logon(f64::from(visit) * 10.0, "10.0.0.60", &format!("s{}", visit % 5));
+            observe_at(&mut monitor, &round, &mut site);
+        }
+
+        let first_of_the_morning = logon(30_000.0, "10.0.0.9", "s0");
+        let window = observe_at(&mut AccountState::default(), &first_of_the_morning, &mut site);
+        let risk = window.get(WindowField::AuthAccountRisk);
+        assert!(risk < 3.0, "{risk}");
     }
 
     #[test]
