@@ -216,6 +216,20 @@ fn sites_on_one_node_do_not_share_windows() {
     assert_eq!(entities(&findings(dir, &[])), ["10.0.9.66"]);
 }
 
+const BERLIN: (f64, f64) = (52.5, 13.4);
+const TOKYO: (f64, f64) = (35.7, 139.7);
+
+/// Sends `node` a logon of the account `ann` from a location.
+fn log_on_from(dir: &Path, node: &str, secs: i64, (lat, long): (f64, f64)) {
+    let logon = json!({
+        "class_uid": 3002, "category_uid": 3, "activity_id": 1, "status_id": 1,
+        "time": (START + secs) * 1_000, "user": { "name": "ann" },
+        "src_endpoint": { "ip": "198.51.100.7", "location": { "lat": lat, "long": long } },
+        "dst_endpoint": { "hostname": node }, "metadata": { "version": "1.3.0" },
+    });
+    send(dir, &format!("{node}.json"), &format!("{logon}\n"), &["--to", node]);
+}
+
 #[test]
 fn spraying_and_travel_are_detected_across_regions() {
     let cluster = Cluster::start();
@@ -232,17 +246,35 @@ fn spraying_and_travel_are_detected_across_regions() {
     }
     assert!(titles().contains("Password spraying"), "{}", titles());
 
-    for (node, secs, lat, long) in [("eu-1", 0, 52.5, 13.4), ("ap-1", 900, 35.7, 139.7)] {
-        assert!(!titles().contains("Impossible travel"));
-        let logon = json!({
-            "class_uid": 3002, "category_uid": 3, "activity_id": 1, "status_id": 1,
-            "time": (START + secs) * 1_000, "user": { "name": "ann" },
-            "src_endpoint": { "ip": "198.51.100.7", "location": { "lat": lat, "long": long } },
-            "dst_endpoint": { "hostname": node }, "metadata": { "version": "1.3.0" },
-        });
-        send(dir, &format!("{node}.json"), &format!("{logon}\n"), &["--to", node]);
-    }
+    log_on_from(dir, "eu-1", 0, BERLIN);
+    assert!(!titles().contains("Impossible travel"));
+    log_on_from(dir, "ap-1", 900, TOKYO);
     assert!(titles().contains("Impossible travel"), "{}", titles());
+}
+
+#[test]
+fn logon_right_after_a_stall_of_the_identity_site_is_shared() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    cluster.run("site move identity --to us-1");
+    cluster.settle();
+
+    // A new source would wait for the stalled node's ledger too, long enough for a failover.
+    let options = ["--to", "ap-1", "--source", "gateway"];
+    send(dir, "auth.log", &guesses(0..1, "45.2.0.3"), &options);
+    cluster.nodes.signal("us-1", "STOP");
+    send(dir, "auth.log", &guesses(0..2, "45.2.0.3"), &options);
+    cluster.nodes.signal("us-1", "CONT");
+
+    log_on_from(dir, "eu-1", 0, BERLIN);
+    log_on_from(dir, "ap-1", 900, TOKYO);
+
+    cluster.settle();
+    let findings = cluster.run("findings list --output json");
+    assert!(findings.contains("Impossible travel"), "{findings}");
+    until("the stalled logon is reported", || {
+        cluster.run("cluster status").contains("did not respond: 1 since start").then_some(())
+    });
 }
 
 #[test]

@@ -154,7 +154,7 @@ pub const LEDGER_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 /// The time the identity site has to respond. With the ledger query, it fits into an append.
 pub const IDENTITY_TIMEOUT: Duration = Duration::from_millis(1_500);
 
-/// The time after a timeout for which logons are analyzed without the identity site.
+/// The time after repeated timeouts for which logons are analyzed without the identity site.
 pub const IDENTITY_BACKOFF: Duration = Duration::from_secs(5);
 
 /// The news that a receiving node remembers having shared, in 2 MB. The rest is shared again.

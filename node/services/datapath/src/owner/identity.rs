@@ -76,8 +76,8 @@ pub struct IdentitySite {
     /// It is separate from the dispatch loop, so that other sites do not wait while this node's own
     /// are busy.
     state: Mutex<OwnedState>,
-    /// The time before which the site is not contacted again.
-    retry_at: Mutex<Duration>,
+    /// The time before which the site is not contacted again, if the last request timed out.
+    retry_at: Mutex<Option<Duration>>,
 }
 
 impl IdentitySite {
@@ -152,9 +152,11 @@ impl IdentitySite {
         }
     }
 
-    /// Asks the site's owner, with retries. After a timeout, it is left alone for a while.
+    /// Asks the site's owner, with retries. After two timeouts in a row, it is left alone for a
+    /// while. One is not enough, because a lossy link often stalls for a moment.
     async fn request(&self, request: DataRequest) -> Option<Vec<GlobalWindows>> {
-        if self.clock.now() < *lock(&self.retry_at) {
+        let retry_at = *lock(&self.retry_at);
+        if retry_at.is_some_and(|time| self.clock.now() < time) {
             return None;
         }
 
@@ -170,10 +172,11 @@ impl IdentitySite {
                 }
             }
         };
-        timeout(IDENTITY_TIMEOUT, attempts).await.unwrap_or_else(|_| {
-            *lock(&self.retry_at) = self.clock.now() + IDENTITY_BACKOFF;
-            None
-        })
+        let outcome = timeout(IDENTITY_TIMEOUT, attempts).await;
+
+        let pause = if retry_at.is_some() { IDENTITY_BACKOFF } else { Duration::ZERO };
+        *lock(&self.retry_at) = outcome.is_err().then(|| self.clock.now() + pause);
+        outcome.ok().flatten()
     }
 
     /// Returns `None` if the site has no owner that this node can reach.
