@@ -124,7 +124,7 @@ def check_subscribers(cluster: Cluster, siem: Service) -> None:
     noise = {incident["id"] for incident in incidents if incident["folded"]}
     leaked = noise & {event["metadata"]["correlation_uid"] for event in events}
     print(f"{len(events)} messages for {len(queue)} queued incidents; {len(leaked)} of {len(noise)} folded ones sent")
-    assert len(leaked) < len(noise) / 2
+    assert len(leaked) < len(noise) / 4
 
     schemas = ocsf_json_schema.OcsfJsonSchemaEmbedded(
         ocsf_json_schema.get_ocsf_schema(version=events[0]["metadata"]["version"]))

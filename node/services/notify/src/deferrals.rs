@@ -14,7 +14,7 @@ use std::time::Duration;
 pub(crate) enum Doubt {
     /// The incident was either deleted, or has yet to reach this node.
     Missing,
-    /// The incident resembles false positives, and a late filing could make it noise.
+    /// Findings of its kind have labels, and a late filing could make it noise.
     PossibleNoise,
 }
 

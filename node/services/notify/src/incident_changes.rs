@@ -25,9 +25,6 @@ use std::time::Duration;
 /// The incidents that are filtered before other tasks get a turn.
 const INCIDENTS_PER_TURN: usize = 256;
 
-/// The relevance below which an incident is more likely false than true.
-const NEUTRAL_RELEVANCE: f32 = 0.5;
-
 const DELETED_FINGERPRINT: u64 = 0;
 
 /// The changes of incidents that a channel has yet to receive.
@@ -65,9 +62,10 @@ impl PendingIncident<'_> {
     fn doubt(&self, spec: &ChannelSpec) -> Option<Doubt> {
         let Some(incident) = self.incident else { return Some(Doubt::Missing) };
         let is_first = self.delivered.is_none_or(|entry| entry.notified_at == 0);
+        // Any relevance can fall, because it was estimated without the filings still in transit.
         let may_become_noise = !incident.is_folded()
             && incident.summary.severity < Severity::Critical
-            && incident.relevance.is_some_and(|relevance| relevance < NEUTRAL_RELEVANCE);
+            && incident.relevance.is_some();
         // Only a search can exclude noise.
         (is_first && may_become_noise && spec.filter.query.is_some())
             .then_some(Doubt::PossibleNoise)

@@ -311,6 +311,32 @@ async fn noise_whose_filing_arrives_late_is_not_sent() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn incident_that_looks_relevant_waits_for_its_filing_too() {
+    let mut sender = Sender::of_incidents().await;
+    let on_host = |number: u8| record(&format!("10.{number}.0.1"), Severity::Medium);
+    // Two thirds of these findings were true, but none with the familiar program.
+    for number in 1..=90 {
+        let finding = on_host(number);
+        let mut classification = Classification::TruePositive;
+        if number % 3 == 0 {
+            classification = Classification::FalsePositive;
+            sender.receive_filing(&finding);
+        }
+        let label =
+            TriageUpdate { classification: Some(Some(classification)), ..TriageUpdate::default() };
+        sender.receive(finding.clone()).await;
+        sender.node.service.deps.findings.apply_triage(finding.id, &label).await.unwrap();
+    }
+    while !sender.round_after(60).await.is_empty() {}
+    sender.round_after(60).await;
+
+    sender.receive(on_host(100)).await;
+    assert!(sender.round_after(1).await.is_empty());
+    let sent = sender.round_after(60).await.remove(0);
+    assert!(sent["unmapped"]["watchfire"]["relevance"].as_f64() > Some(0.5), "{sent}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn channel_without_confidence_delivers_during_a_regrouping() {
     let mut sender = Sender::start("ecs", json!({})).await;
     sender.receive(scan(Severity::High)).await;
