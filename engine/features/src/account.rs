@@ -597,7 +597,8 @@ mod tests {
 
     #[test]
     fn busy_program_does_not_make_a_site_established() {
-        let (mut monitor, mut site) = (AccountState::default(), SiteNovelty::default());
+        let mut monitor = AccountState::default();
+        let mut site = SiteNovelty::default();
         for visit in 0..3_000 {
             let round = logon(f64::from(visit) * 10.0, "10.0.0.60", &format!("s{}", visit % 5));
             observe_at(&mut monitor, &round, &mut site);
