@@ -2,6 +2,7 @@
 
 use crate::support::mock::MockService;
 use crate::support::scenarios::ingest::Site;
+use crate::support::three_nodes::ThreeNodes;
 use serde_json::json;
 
 fn start_with_chat() -> (Site, MockService) {
@@ -26,6 +27,34 @@ fn key_is_announced_before_it_expires() {
     let gauge = metrics.lines().find(|line| line.starts_with("watchfire_api_keys_expiring"));
     assert!(gauge.is_some_and(|line| line.ends_with(" 1")), "{gauge:?}");
     assert_eq!(chat.accepted().len(), 1);
+}
+
+#[test]
+fn webhook_subscribes_to_reminders() {
+    let site = Site::start();
+    let soar = MockService::recorder();
+    site.cluster.add(&format!("soar webhook http://{}/ --plain --event key.*", soar.address));
+
+    site.cluster.run("access key relay --role shipper --for 1d");
+
+    soar.wait_for("key.expiring");
+}
+
+#[test]
+fn subscription_to_reminders_waits_for_the_upgrade() {
+    let cluster = ThreeNodes::start_at_level(Some(4));
+    cluster.settle();
+    let soar = MockService::recorder();
+    let add = |event: &str| {
+        let command =
+            format!("notify add soar webhook http://{}/ --plain --internal", soar.address);
+        let arguments: Vec<&str> = command.split(' ').chain(["--event", event]).collect();
+        cluster.try_operate(&arguments)
+    };
+
+    let error = add("approval.requested").unwrap_err();
+    assert!(error.contains("all members are upgraded"), "{error}");
+    add("forecast.*").unwrap();
 }
 
 #[test]

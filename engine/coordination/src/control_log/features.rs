@@ -101,6 +101,7 @@ pub enum Feature {
     DefaultFilters,
     SecondFactors,
     LocksEndSessions,
+    ReminderEvents,
 }
 
 impl Feature {
@@ -158,6 +159,7 @@ impl Feature {
             | Self::DefaultFilters
             | Self::SecondFactors
             | Self::LocksEndSessions
+            | Self::ReminderEvents
             | Self::Subscriptions => 5,
         })
     }
@@ -225,6 +227,7 @@ impl fmt::Display for Feature {
             Self::DefaultFilters => "default filters",
             Self::SecondFactors => "second factors",
             Self::LocksEndSessions => "locks that end sessions",
+            Self::ReminderEvents => "webhooks that subscribe to reminders",
             Self::ManyUsers => "more than 256 users",
         })
     }

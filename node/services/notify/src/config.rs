@@ -4,6 +4,7 @@ use super::channel::Channel;
 use super::filter::ChannelFilter;
 use super::limits::MAX_CHANGES_PER_SCAN;
 use crate::settings_error::SettingsError;
+use coordination::features::Feature;
 use domain::{Severity, Timestamp};
 use host::address::EgressPolicy;
 use host::tls::TlsOptions;
@@ -80,6 +81,16 @@ impl ChannelSpec {
             && self.filter.query.is_none()
             && !self.filter.incidents
             && self.target.settings().is_legacy()
+    }
+
+    /// Returns the features that every member needs to read these settings.
+    pub(crate) fn required_features(&self) -> impl Iterator<Item = Feature> {
+        let for_options = (!self.is_legacy()).then_some(Feature::Integrations);
+        let for_events = match &self.target {
+            Channel::Webhook(webhook) => webhook.required_feature(),
+            _ => None,
+        };
+        [for_options, for_events, self.filter.required_feature()].into_iter().flatten()
     }
 
     /// Refuses a channel that reaches the node's files or networks, unless its tenant may.

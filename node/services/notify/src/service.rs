@@ -21,7 +21,6 @@ use actors::mailbox::CallError;
 use cluster::replication::ReplicatedFinding;
 use cluster::transport::{Caller, Permission, Principal, Resource};
 use cluster::{BoxFuture, rpc};
-use coordination::features::Feature;
 use domain::lock;
 use pipeline::adapters::documents::{
     DocumentOwner, DocumentRejection, channel_of_document, is_private_name,
@@ -31,12 +30,7 @@ use std::sync::Arc;
 impl Notifier {
     /// Refuses settings that some member cannot read, or that this tenant may not use.
     pub fn check_channel(&self, config: &ChannelConfig) -> Result<(), DocumentRejection> {
-        if !config.spec.is_legacy() && !self.deps.view.supports(Feature::Integrations) {
-            return Err(DocumentRejection::ChannelNeedsUpgrade);
-        }
-
-        let feature = config.spec.filter.required_feature();
-        if feature.is_some_and(|feature| !self.deps.view.supports(feature)) {
+        if !config.spec.required_features().all(|feature| self.deps.view.supports(feature)) {
             return Err(DocumentRejection::ChannelNeedsUpgrade);
         }
         config

@@ -11,6 +11,7 @@ use crate::secret::Secret;
 use crate::settings_error::SettingsError;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use coordination::features::Feature;
 use formatting::time;
 use host::address::{EgressPolicy, url_host};
 use ring::hmac;
@@ -24,7 +25,7 @@ const SECRET_PREFIX: &str = "whsec_";
 const KEY_BYTES: std::ops::RangeInclusive<usize> = 24..=64;
 
 /// The types of events. A subscription may also name a group, as in `finding.*`.
-const EVENTS: [&str; 15] = [
+const EVENTS: [&str; 21] = [
     "finding.created",
     "finding.updated",
     "finding.closed",
@@ -40,7 +41,16 @@ const EVENTS: [&str; 15] = [
     "forecast.ended",
     "response_target.at_risk",
     "response_target.ended",
+    "approval.requested",
+    "approval.ended",
+    "integration.failing",
+    "integration.ended",
+    "key.expiring",
+    "key.ended",
 ];
+
+/// The groups of events that releases up to 0.3.0 refuse in a subscription.
+const REMINDER_GROUPS: [&str; 3] = ["approval.", "integration.", "key."];
 
 /// The credentials that a webhook's endpoint requires, in addition to the signature.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -127,6 +137,15 @@ impl WebhookChannel {
             return Err(SettingsError::invalid("events", reason));
         }
         Ok(())
+    }
+
+    /// Returns the feature without which a member would refuse the subscriptions.
+    pub(crate) fn required_feature(&self) -> Option<Feature> {
+        let is_reminder = |event: &str| REMINDER_GROUPS.iter().any(|name| event.starts_with(name));
+        let matches_only_reminders = |pattern: &String| {
+            EVENTS.into_iter().filter(|event| matches_event(pattern, event)).all(is_reminder)
+        };
+        self.events.iter().any(matches_only_reminders).then_some(Feature::ReminderEvents)
     }
 
     fn lists(&self, event: &str) -> bool {
