@@ -406,7 +406,7 @@ fn failed_check_is_resolved_after_a_restart_that_repairs_it() {
     provider.state().is_read_only = true;
     cluster.run("respond setup response.toml");
     chat.wait_for("Integration people has failed its check");
-    cluster.settle();
+    cluster.wait_for_stored_alerts(|alerts| alerts.contains("people"));
 
     cluster.nodes.names().iter().for_each(|name| cluster.nodes.kill(name));
     provider.state().is_read_only = false;

@@ -1,5 +1,6 @@
-//! Tests that channels hear of held responses and expiring keys.
+//! Tests that channels hear of held responses, expiring keys and response targets.
 
+use crate::noise::{INTRUDER, break_in, send};
 use crate::support::mock::MockService;
 use crate::support::scenarios::ingest::Site;
 use crate::support::three_nodes::ThreeNodes;
@@ -55,6 +56,30 @@ fn subscription_to_reminders_waits_for_the_upgrade() {
     let error = add("approval.requested").unwrap_err();
     assert!(error.contains("all members are upgraded"), "{error}");
     add("forecast.*").unwrap();
+}
+
+#[test]
+fn warning_ends_although_its_cause_ended_while_every_node_was_down() {
+    let target = "[response_targets]\ncritical = { close_minutes = 0.001 }\n";
+    let site = Site::start_with(|nodes| nodes.configure_all(target));
+    let cluster = &site.cluster;
+    let nodes = &cluster.nodes;
+    let chat = MockService::recorder();
+    cluster.add(&format!("soc slack http://{}/ --plain", chat.address));
+    send(&site, &break_in());
+    chat.wait_for("Target to close");
+    cluster.wait_for_stored_alerts(|alerts| alerts.contains(INTRUDER));
+
+    nodes.names().iter().for_each(|name| nodes.kill(name));
+    nodes.edit_all_configs(|config| config.replace(target, ""));
+    nodes.names().iter().for_each(|name| nodes.start(name));
+
+    chat.wait_for("Resolved: Target to close");
+    cluster.settle();
+    assert_eq!(chat.count("Target to close"), 2, "{:#?}", chat.accepted());
+
+    cluster.run(&format!("privacy erase {INTRUDER} --yes --force"));
+    cluster.wait_for_stored_alerts(|alerts| alerts.contains("***") && !alerts.contains(INTRUDER));
 }
 
 #[test]

@@ -157,6 +157,11 @@ impl NodeProcesses {
         self.env.insert(variable.into(), value.into());
     }
 
+    /// Returns the data directory of a node.
+    pub fn data(&self, name: &str) -> PathBuf {
+        self.dir.join(FOLDER).join(name)
+    }
+
     fn log_path(&self, name: &str) -> PathBuf {
         self.dir.join(format!("{FOLDER}/{name}.log"))
     }

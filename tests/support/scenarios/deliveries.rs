@@ -4,6 +4,8 @@ use crate::support::cluster::Cluster;
 use crate::support::command::{run, text};
 use crate::support::http::value;
 use crate::support::mock::MockService;
+use crate::support::wait::until;
+use std::fs;
 
 /// Echoes the request line, which holds the secret path, and rejects one host permanently.
 pub fn webhook(service: &MockService, head: &str, body: &str) -> (u16, String) {
@@ -28,6 +30,15 @@ impl Cluster {
     pub fn add(&self, arguments: &str) {
         let output = self.notify(&format!("add {arguments} --internal"));
         assert!(output.contains("notify test"), "{output}");
+    }
+
+    /// Waits until `is_expected` accepts the file of alerts on every node.
+    pub fn wait_for_stored_alerts(&self, is_expected: impl Fn(&str) -> bool) {
+        for name in self.nodes.names() {
+            let path = self.nodes.data(name).join("notify/alerts.v1.json");
+            let read = || fs::read_to_string(&path).ok().filter(|alerts| is_expected(alerts));
+            until(&format!("{name} has stored its alerts"), read);
+        }
     }
 
     pub fn failing(&self, channel: &str) -> f64 {

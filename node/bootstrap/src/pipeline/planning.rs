@@ -36,7 +36,6 @@ pub(super) fn services(
         responses: Arc::clone(responses),
         notifier: Arc::clone(notifier),
         clock: Arc::clone(clock),
-        alerts: Arc::default(),
     }
     .service();
 

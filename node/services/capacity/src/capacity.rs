@@ -18,7 +18,6 @@ use forecast::{Measure, Outlook};
 use model_service::retraining::Retraining;
 use notify::Notifier;
 use notify::alerts::AlertKind;
-use notify::open_alerts::OpenAlerts;
 use observability::{Metrics, Reporter, gauge};
 use serde::Serialize;
 use std::path::PathBuf;
@@ -69,7 +68,8 @@ struct State {
     free_bytes: Trend,
     /// The latest forecasts, each with its measured accuracy.
     prospects: Vec<Prospect>,
-    alerts: OpenAlerts,
+    /// Whether the forecasts have been read since the node started.
+    has_read_forecasts: bool,
     /// The time since which a critical window has been near without a break.
     postponed_since: Option<Timestamp>,
     status: CapacityStatus,
@@ -87,7 +87,7 @@ impl CapacityPlanner {
             load: Trend::new(LOAD_WINDOW),
             free_bytes: Trend::new(DISK_WINDOW),
             prospects: Vec::new(),
-            alerts: OpenAlerts::default(),
+            has_read_forecasts: false,
             postponed_since: None,
             status: CapacityStatus::default(),
         };
@@ -141,8 +141,13 @@ impl CapacityPlanner {
 
     /// Publishes the critical windows, and returns whether they postpone training.
     fn act_on_windows(&self, state: &mut State, now: Timestamp) -> bool {
-        let alerts = state.prospects.iter().flat_map(|prospect| prospect.alerts(now)).collect();
-        self.deps.notifier.set_alerts(AlertKind::CriticalWindow, state.alerts.update(alerts, now));
+        // Otherwise a restart would end the alerts of the windows that are still forecast.
+        if state.has_read_forecasts {
+            let kind = AlertKind::CriticalWindow;
+            let notifier = &self.deps.notifier;
+            let alerts = state.prospects.iter().flat_map(|prospect| prospect.alerts(now)).collect();
+            notifier.set_alerts(kind, notifier.alerts_of(kind).update(alerts, now));
+        }
 
         let is_near = state
             .prospects
@@ -161,20 +166,22 @@ impl CapacityPlanner {
 
     /// Follows the forecasts. It runs beside the actor, because fitting must not delay samples.
     async fn follow_forecasts(self: Arc<Self>) {
-        let mut known: Vec<Outlook> = Vec::new();
+        let mut known: Option<Vec<Outlook>> = None;
         loop {
             tokio::time::sleep(FORECAST_INTERVAL).await;
             let Some(data) = self.deps.data.upgrade() else { return };
-            let Some(outlooks) = data.total_outlooks().await.filter(|latest| *latest != known)
-            else {
+            let Some(outlooks) = data.total_outlooks().await else { continue };
+            if known.as_ref() == Some(&outlooks) {
                 continue;
-            };
-            known.clone_from(&outlooks);
+            }
+            known = Some(outlooks.clone());
 
             let measure = move || outlooks.iter().map(Prospect::new).collect();
             // If measuring the accuracy fails, no forecast remains to trigger anything.
             let prospects = platform::task::spawn_blocking(measure).await.unwrap_or_default();
-            lock(&self.state).prospects = prospects;
+            let mut state = lock(&self.state);
+            state.prospects = prospects;
+            state.has_read_forecasts = true;
         }
     }
 }

@@ -14,7 +14,6 @@ use incidents::IncidentRecord;
 use incidents::targets::{Deadline, Milestone, ResponseTargets};
 use notify::Notifier;
 use notify::alerts::{Alert, AlertKind, WebhookEvent};
-use notify::open_alerts::OpenAlerts;
 use observability::{Metrics, Reporter, gauge};
 use serde::Serialize;
 use serde_json::json;
@@ -35,20 +34,13 @@ struct DeadlineStatus {
     folded: u64,
 }
 
-#[derive(Default)]
-struct State {
-    alerts: OpenAlerts,
-    status: DeadlineStatus,
-}
-
 /// Watches the response targets of the open incidents.
 pub struct DeadlineWatch {
     targets: ResponseTargets,
     incidents: Arc<IncidentService>,
     notifier: Arc<Notifier>,
     clock: Arc<dyn Clock>,
-    /// Outlives a restart of the actor, which must still end the alerts.
-    state: Mutex<State>,
+    status: Mutex<DeadlineStatus>,
 }
 
 impl DeadlineWatch {
@@ -58,7 +50,7 @@ impl DeadlineWatch {
         notifier: Arc<Notifier>,
         clock: Arc<dyn Clock>,
     ) -> Arc<Self> {
-        Arc::new(Self { targets, incidents, notifier, clock, state: Mutex::default() })
+        Arc::new(Self { targets, incidents, notifier, clock, status: Mutex::default() })
     }
 
     pub fn service(self: &Arc<Self>) -> Service {
@@ -87,10 +79,9 @@ impl DeadlineWatch {
             }
         }
 
-        let mut state = lock(&self.state);
-        let open_since = |incident, deadline: &Deadline| {
-            state.alerts.since(&alert_name(incident, deadline.milestone))
-        };
+        let open = self.notifier.alerts_of(AlertKind::ResponseTarget);
+        let open_since =
+            |incident, deadline: &Deadline| open.since(&alert_name(incident, deadline.milestone));
         // An open alert that fell beyond the limit would be reported as resolved, so sort it first.
         due.sort_by_cached_key(|(incident, deadline)| open_since(incident, deadline).is_none());
         let mut alerts = Vec::new();
@@ -101,8 +92,8 @@ impl DeadlineWatch {
             alerts.push(alert(incident, deadline, since));
         }
 
-        self.notifier.set_alerts(AlertKind::ResponseTarget, state.alerts.update(alerts, now));
-        state.status = status;
+        self.notifier.set_alerts(AlertKind::ResponseTarget, open.update(alerts, now));
+        *lock(&self.status) = status;
         Ok(())
     }
 }
@@ -159,13 +150,13 @@ impl Behavior for DeadlineActor {
     }
 
     fn status(&self) -> DeadlineStatus {
-        lock(&self.0.state).status
+        *lock(&self.0.status)
     }
 }
 
 impl Reporter for DeadlineWatch {
     fn metrics(&self, out: &mut Metrics) {
-        let status = lock(&self.state).status;
+        let status = *lock(&self.status);
         let series = |counts: [u64; 3]| {
             Milestone::ALL.map(|milestone| {
                 ([("milestone", milestone.name())], counts[milestone as usize] as f64)

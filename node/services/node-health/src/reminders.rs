@@ -10,13 +10,11 @@ use domain::{Severity, Timestamp};
 use formatting::{time, visible};
 use notify::Notifier;
 use notify::alerts::{Alert, AlertKind, WebhookEvent};
-use notify::open_alerts::OpenAlerts;
 use observability::control_log::{ExpiringKey, expiring_keys};
 use response_service::{HeldRun, ResponseService};
 use serde::Serialize;
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 const INTERVAL: Duration = Duration::from_secs(3);
@@ -28,8 +26,6 @@ pub struct Reminders {
     pub responses: Arc<ResponseService>,
     pub notifier: Arc<Notifier>,
     pub clock: Arc<dyn Clock>,
-    /// Outlives a restart of the actor, which must still end the alerts.
-    pub alerts: Arc<Mutex<BTreeMap<AlertKind, OpenAlerts>>>,
 }
 
 /// The content of an alert.
@@ -120,7 +116,10 @@ impl Reminders {
 
         let report = self.responses.integration_report();
         if report.is_complete {
-            self.publish_integrations(&report.problems);
+            let failing = report.problems.iter().filter(|(_, problems)| !problems.is_empty());
+            let reminders =
+                failing.map(|(name, problems)| Reminder::of_integration(name, problems));
+            self.publish(AlertKind::Integration, reminders);
         }
 
         let now = self.clock.wall();
@@ -129,26 +128,9 @@ impl Reminders {
         }
     }
 
-    fn publish_integrations(&self, problems: &BTreeMap<String, Vec<String>>) {
-        let kind = AlertKind::Integration;
-        let reminder =
-            |(name, problems): (&String, &Vec<String>)| Reminder::of_integration(name, problems);
-
-        // The repair may have needed a restart, in which the node forgot the alert. So it assumes
-        // one for every integration, whose end reaches only the channels that know of a failure.
-        let now = self.clock.wall();
-        domain::lock(&self.alerts).entry(kind).or_insert_with(|| {
-            problems.iter().map(|own| reminder(own).into_alert(kind, now)).collect()
-        });
-
-        let failing = problems.iter().filter(|(_, problems)| !problems.is_empty());
-        self.publish(kind, failing.map(reminder));
-    }
-
     fn publish(&self, kind: AlertKind, reminders: impl Iterator<Item = Reminder>) {
         let now = self.clock.wall();
-        let mut alerts = domain::lock(&self.alerts);
-        let open = alerts.entry(kind).or_default();
+        let open = self.notifier.alerts_of(kind);
 
         let current = reminders.map(|reminder| {
             let since = open.since(&reminder.name).unwrap_or(now);
@@ -182,7 +164,8 @@ impl Behavior for Reminders {
     }
 
     fn status(&self) -> ReminderStatus {
-        let alerts = domain::lock(&self.alerts);
-        ReminderStatus { open_reminders: alerts.values().map(OpenAlerts::open_count).sum() }
+        let kinds = [AlertKind::HeldResponse, AlertKind::Integration, AlertKind::ExpiringKey];
+        let counts = kinds.map(|kind| self.notifier.alerts_of(kind).open_count());
+        ReminderStatus { open_reminders: counts.iter().sum() }
     }
 }

@@ -2,10 +2,12 @@
 
 use domain::entity::Entity;
 use domain::{FindingClass, FindingId, Severity, Timestamp};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 /// The subject of an alert.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum AlertKind {
     /// A log source has paused for much longer than usual.
     SilentSource,
@@ -58,7 +60,7 @@ impl AlertKind {
 }
 
 /// The latest occurrence of a condition. All text is printable.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Alert {
     pub kind: AlertKind,
     /// Identifies the condition on all nodes.
@@ -71,6 +73,8 @@ pub struct Alert {
     pub ended: Option<Timestamp>,
     pub title: String,
     pub advice: String,
+    /// Not stored, because an alert that is still open gets them again after a restart.
+    #[serde(skip)]
     pub facts: Vec<(&'static str, String)>,
     pub event: WebhookEvent,
     /// The incident of which it is a reminder, and whose ticket it updates.
@@ -78,7 +82,7 @@ pub struct Alert {
 }
 
 /// The form in which a webhook receives an alert.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WebhookEvent {
     /// The type to which receivers subscribe, such as `forecast.critical`.
     pub kind: String,
@@ -86,6 +90,22 @@ pub struct WebhookEvent {
 }
 
 impl Alert {
+    /// Calls `edit` with each text that may contain the name of a person or a host.
+    pub(crate) fn edit_texts(&mut self, mut edit: impl FnMut(&mut String)) {
+        edit(&mut self.title);
+        self.facts.iter_mut().for_each(|(_, text)| edit(text));
+
+        let mut values = vec![&mut self.event.data];
+        while let Some(value) = values.pop() {
+            match value {
+                Value::String(text) => edit(text),
+                Value::Array(items) => values.extend(items),
+                Value::Object(fields) => values.extend(fields.values_mut()),
+                _ => {}
+            }
+        }
+    }
+
     pub(crate) fn entity(&self) -> Entity {
         Entity::Source(self.name.as_str().into())
     }

@@ -15,6 +15,7 @@
 //! left to `cluster`, and the HTTP routes to `api`.
 
 pub mod adapters;
+mod alert_list;
 mod alert_messages;
 pub mod alerts;
 mod cef;

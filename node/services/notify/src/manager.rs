@@ -57,6 +57,8 @@ impl ChannelManager {
         self.stop_outdated(group, &channels).await;
         self.start_missing(group, &channels).await;
         self.forget_removed(&channels);
+        // Also on a node that delivers to no channel, because it may have to after a restart.
+        self.notifier.save_alerts().await;
     }
 
     /// Stops the actors of the channels that were removed or reconfigured.

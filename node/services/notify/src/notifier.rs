@@ -5,7 +5,7 @@
 //! received about each finding. One node at a time, the sender, delivers to it. The others keep a
 //! copy of that state, so that they can take over.
 
-use super::alerts::{Alert, AlertKind};
+use super::alerts::Alert;
 use super::change::FindingUpdate;
 use super::channel::Channel;
 use super::channel::caep::SigningKey;
@@ -93,15 +93,24 @@ pub struct Notifier {
     pub(super) deferrals: Mutex<BTreeMap<String, Deferrals>>,
     /// Snapshots of delivery state that peers are reading page by page.
     snapshots: Mutex<BTreeMap<String, Arc<DeliveryState>>>,
-    alerts: Mutex<Arc<[Alert]>>,
+    pub(super) alerts: Mutex<Arc<[Alert]>>,
+    /// Locked during a write, so that an older list cannot be written last.
+    pub(super) saved_alerts: tokio::sync::Mutex<Arc<[Alert]>>,
     signing_keys: Mutex<CachedKeys>,
     pub(super) inbox: Inbox<NotifierMessage>,
 }
 
 impl Notifier {
     pub fn new(deps: NotifierDeps) -> Arc<Self> {
+        let store = DeliveryStore::new(&deps.data);
+        let alerts = store.load_alerts().unwrap_or_else(|error| {
+            tracing::warn!(%error, "ignoring the stored alerts");
+            Vec::new()
+        });
+        let alerts = Arc::from(alerts);
+
         Arc::new(Self {
-            store: DeliveryStore::new(&deps.data),
+            store,
             deps,
             statuses: Mutex::default(),
             deliveries: Mutex::default(),
@@ -109,7 +118,8 @@ impl Notifier {
             progress: Mutex::default(),
             deferrals: Mutex::default(),
             snapshots: Mutex::default(),
-            alerts: Mutex::default(),
+            alerts: Mutex::new(Arc::clone(&alerts)),
+            saved_alerts: tokio::sync::Mutex::new(alerts),
             signing_keys: Mutex::default(),
             inbox: Inbox::new(),
         })
@@ -118,16 +128,6 @@ impl Notifier {
     /// Changes or, if `edit` returns false, removes entries of the delivery log. It blocks.
     pub fn edit_log(&self, edit: impl FnMut(&mut DeliveryLogEntry) -> bool) -> Result<(), Error> {
         self.store.edit_log(edit)
-    }
-
-    /// Replaces the alerts of one kind. Each channel is sent those that it has not received.
-    pub fn set_alerts(&self, kind: AlertKind, new: impl IntoIterator<Item = Alert>) {
-        let mut alerts = lock(&self.alerts);
-        *alerts = alerts.iter().filter(|alert| alert.kind != kind).cloned().chain(new).collect();
-    }
-
-    pub(super) fn alerts(&self) -> Arc<[Alert]> {
-        Arc::clone(&lock(&self.alerts))
     }
 
     /// Returns the incidents with their assessment. That only fails when the node is stopping.

@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 const RETENTION_SECS: f64 = 7.0 * 86_400.0;
 
 /// The current and the recently ended alerts of one kind.
-#[derive(Default)]
 pub struct OpenAlerts(BTreeMap<String, Alert>);
 
 impl OpenAlerts {
@@ -22,14 +21,14 @@ impl OpenAlerts {
     }
 
     /// Replaces the current alerts, and returns them together with the ended ones.
-    pub fn update(&mut self, current: Vec<Alert>, now: Timestamp) -> Vec<Alert> {
-        let known = std::mem::replace(self, Self::from_iter(current));
-        for (name, alert) in known.0 {
-            if alert.ended.is_none_or(|at| now.since(at) < RETENTION_SECS) {
-                self.0.entry(name).or_insert_with(|| end(alert, now));
+    pub fn update(self, current: Vec<Alert>, now: Timestamp) -> Vec<Alert> {
+        let mut alerts = Self::from_iter(current).0;
+        for (name, known) in self.0 {
+            if known.ended.is_none_or(|at| now.since(at) < RETENTION_SECS) {
+                alerts.entry(name).or_insert_with(|| end(known, now));
             }
         }
-        self.0.values().cloned().collect()
+        alerts.into_values().collect()
     }
 }
 

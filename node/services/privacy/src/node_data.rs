@@ -84,13 +84,17 @@ impl NodeData {
     /// `changed` is the number of findings and comments from which data was just erased.
     fn erase_from_files(&self, erasures: &Erasures, changed: usize) -> Result<()> {
         self.archive.close_journals()?;
+        let redact = |text: &mut String, time| {
+            if let Some(redacted) = erasures.redact(text, time) {
+                *text = redacted;
+            }
+        };
+        self.notifier.edit_alerts(redact);
         // Entries of the delivery log are redacted, and all of them are kept.
         self.notifier.edit_log(|entry| {
             let time = delivery_time(&entry.at);
             for text in [&mut entry.summary].into_iter().chain(&mut entry.reason) {
-                if let Some(redacted) = erasures.redact(text, time) {
-                    *text = redacted;
-                }
+                redact(text, time);
             }
             true
         })?;

@@ -1,8 +1,9 @@
-//! Stores the channels' delivery state and the delivery log in the node's data directory.
+//! Stores the channels' delivery state, the delivery log and the alerts in the data directory.
 //!
 //! A channel's *state* tracks its deliveries, and the *log* lists the attempts for operators.
 //! The functions of `sealed` access files that may be encrypted at rest.
 
+use crate::alerts::Alert;
 use crate::delivery_state::{self, DeliveryState, DeliveryUpdate};
 use crate::message::DeliveryLogEntry;
 use domain::lock;
@@ -24,6 +25,9 @@ const EXTENSION: &str = "told";
 const LOG: &str = "log.jsonl";
 const ROTATED_LOG: &str = "log.1.jsonl";
 
+/// The alerts, as a JSON array. The name contains the version of the format.
+const ALERTS: &str = "alerts.v1.json";
+
 /// The size at which the log is rotated: about ten thousand messages.
 const MAX_LOG_BYTES: u64 = 2 << 20;
 
@@ -43,6 +47,8 @@ pub enum Error {
     /// The file is corrupt or from a later release.
     #[error("{path}: {error}", path = .path.display())]
     InvalidState { path: PathBuf, error: delivery_state::Error },
+    #[error("{path}: {error}", path = .path.display())]
+    InvalidAlerts { path: PathBuf, error: serde_json::Error },
     #[error("the storage task failed: {0}")]
     Task(#[from] JoinError),
 }
@@ -139,6 +145,26 @@ impl DeliveryStore {
                 // On failure, the next call retries.
                 let _ = sealed::remove(&path);
             }
+        }
+    }
+
+    pub fn load_alerts(&self) -> Result<Vec<Alert>, Error> {
+        let path = self.dir.join(ALERTS);
+        match sealed::read_to_string(&path) {
+            Ok(text) => {
+                serde_json::from_str(&text).map_err(|error| Error::InvalidAlerts { path, error })
+            }
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
+            Err(error) => Err(io_error(&path)(error)),
+        }
+    }
+
+    pub fn save_alerts(&self, alerts: &[Alert]) -> Result<(), Error> {
+        let _guard = lock(&self.compact_at);
+        let path = self.dir.join(ALERTS);
+        match serde_json::to_vec(alerts) {
+            Ok(json) => Ok(sealed::write(&path, &json, Content::Data)?),
+            Err(error) => Err(Error::InvalidAlerts { path, error }),
         }
     }
 

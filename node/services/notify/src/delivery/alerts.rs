@@ -112,6 +112,11 @@ impl DeliveryLoop {
     async fn send_alerts(&mut self) -> Result<(), RoundFailure> {
         let config = Arc::clone(&self.config);
         let messages = self.alert_messages();
+        if !messages.is_empty() {
+            // A crash must not leave the channel with an alert that this node cannot end.
+            self.notifier.save_alerts().await;
+        }
+
         match config.spec.target.driver() {
             ChannelDriver::Human(channel) => self.send_alert_notices(channel, messages).await,
             ChannelDriver::Machine(channel) => self.send_alert_events(channel, &messages).await,
