@@ -93,3 +93,14 @@ fn selecting_an_actor_keeps_the_filter() {
     let page = Session::admin(&cluster).wait_for("/actors?q=selector", "/selector");
     assert!(between(&page, "id=\"tree\"", "</section>").contains("selector&amp;q=selector"));
 }
+
+#[test]
+fn command_for_an_actor_keeps_the_filter() {
+    let cluster = Cluster::start_in(Layout::one_region(1), |_| {});
+    let url = "/actors?on=eu-1/node/edge/selector&q=selector";
+    let page = Session::admin(&cluster).wait_for(url, "Restart on eu-1");
+
+    let form = between(&page, "action=\"/do/act\"", "</form>");
+    let back = between(form, "name=\"back\" value=\"", "\"");
+    assert!(back.ends_with("selector&amp;q=selector"), "{form}");
+}

@@ -41,10 +41,6 @@ pub fn inspect(
     let (parent, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
     let others =
         all.iter().filter(|other| other.actor.path == actor.path && other.node != selected.node);
-    let view = if request.param("view") == "top" { "&view=top" } else { "" };
-    let actor_url = |node: &str, path: &str| {
-        format!("/actors?on={}{view}", url_encode(&format!("{node}/{path}")))
-    };
 
     html! {
         aside.panel.inspect #inspect data-of=(selected.key()) aria-labelledby="inspect-title" {
@@ -54,7 +50,9 @@ pub fn inspect(
                         p.path {
                             (selected.node) " / "
                             @if parent.contains('/') {
-                                a href=(actor_url(selected.node, parent)) { (display_path(parent)) }
+                                a href=(actor_url(request, selected.node, parent)) {
+                                    (display_path(parent))
+                                }
                                 " /"
                             }
                         }
@@ -76,7 +74,7 @@ pub fn inspect(
                 p.note {
                     "On other nodes: "
                     @for other in others {
-                        a href=(actor_url(other.node, &actor.path)) { (other.node) } " "
+                        a href=(actor_url(request, other.node, &actor.path)) { (other.node) } " "
                     }
                 }
             }
@@ -214,10 +212,23 @@ fn offered_commands(actor: &ActorView) -> Vec<OfferedCommand> {
     commands
 }
 
+/// Returns the URL that selects an actor, and keeps the page's view and filter.
+fn actor_url(request: &PageRequest, node: &str, path: &str) -> String {
+    let mut url = format!("/actors?on={}", url_encode(&format!("{node}/{path}")));
+    for name in ["view", "q"] {
+        let value = request.param(name);
+        if !value.is_empty() {
+            url += &format!("&{name}={}", url_encode(value));
+        }
+    }
+    url
+}
+
 /// Renders the available commands, each with its consequences.
 fn command_forms(request: &PageRequest, selected: NodeActor<'_>) -> Markup {
     let commands = offered_commands(selected.actor);
     let can_write = request.can_write(Resource::Members);
+    let back = actor_url(request, selected.node, &selected.actor.path);
 
     html! {
         @if !commands.is_empty() {
@@ -233,7 +244,7 @@ fn command_forms(request: &PageRequest, selected: NodeActor<'_>) -> Markup {
                             input type="hidden" name="node" value=(selected.node);
                             input type="hidden" name="path" value=(selected.actor.path);
                             input type="hidden" name="act" value=(act);
-                            input type="hidden" name="back" value=(selected.url());
+                            input type="hidden" name="back" value=(back);
                             div.plan {
                                 h3 { "Impact" } ul { @for effect in effects { li { (effect) } } }
                             }
