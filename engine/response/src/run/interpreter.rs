@@ -430,8 +430,7 @@ impl Run {
             Err(_) if step.on_failure.is_some() => step.on_failure,
             Err(reason) => {
                 // Nothing handles the failure, so it is carried to the end of the branch.
-                let name = if step.name.is_empty() { &self.tasks[task].step } else { &step.name };
-                carried.get_or_insert_with(|| format!("{name}: {reason}"));
+                carried.get_or_insert_with(|| self.describe_failure(task, reason));
                 step.on_completion
             }
         };
@@ -451,6 +450,19 @@ impl Run {
             }
             None => vec![Transition::EndBranch { position, failure: carried }],
         }
+    }
+
+    /// Names the step that failed. A condition that only chose the failing branch is left out.
+    fn describe_failure(&self, task: usize, reason: &str) -> String {
+        let step = self.step_of(task);
+        let is_choice =
+            matches!(step.kind, StepKind::IfCondition { .. } | StepKind::SwitchCondition { .. });
+        if is_choice && matches!(self.tasks[task].phase, Phase::Branches { .. }) {
+            return reason.to_owned();
+        }
+
+        let name = if step.name.is_empty() { &self.tasks[task].step } else { &step.name };
+        format!("{name}: {reason}")
     }
 
     /// Handles the end of a branch and resumes the parent if it was the last one.

@@ -176,6 +176,17 @@ fn unhandled_failure_runs_exception_step_once() {
 }
 
 #[test]
+fn failure_does_not_name_the_condition_that_chose_its_branch() {
+    let steps = json!({
+        "start": start("if"), "x": action("x", "end"),
+        "if": { "type": "if-condition", "condition": "__n__:value > 5", "on_true": "x",
+                "on_completion": "end" },
+    });
+    let (mut run, _) = run(steps, json!({ "__n__": variable("integer", "7") }));
+    assert_eq!(failed(&mut run, "x"), ["failed: x: no"]);
+}
+
+#[test]
 fn parallel_step_waits_for_all_branches() {
     let steps = json!({
         "start": start("both"), "x": action("x", "end"), "y": action("y", "end"),
