@@ -5,7 +5,7 @@
 //! situation, such as a split vote, that at least one run should reach.
 
 use crate::experiment::{Experiment, Limit, SeedRange};
-use crate::invariants::{SOMETIMES, is_observable};
+use crate::invariants::{CheckResult, SOMETIMES, is_observable};
 use crate::plan::{Plan, expand};
 use crate::run::{OperationCounts, Run, RunVerdict};
 use domain::lock;
@@ -27,6 +27,8 @@ pub struct Campaign {
     pub failures: BTreeMap<&'static str, BTreeMap<u64, Box<Run>>>,
     /// Number of failing seeds, by invariant.
     pub broken: BTreeMap<&'static str, u64>,
+    /// Number of cases in which each invariant held.
+    pub held: BTreeMap<&'static str, u64>,
     /// The passing run and the inconclusive run with the lowest seeds.
     pub examples: BTreeMap<RunVerdict, Box<Run>>,
     /// Number of seeds that reached each coverage goal.
@@ -45,6 +47,11 @@ impl Campaign {
         self.seeds += 1;
         self.virtual_time += run.plan.end();
         self.steps += run.steps;
+        for (id, result) in &run.results {
+            if let CheckResult::Held(cases) = result {
+                *self.held.entry(id).or_default() += cases;
+            }
+        }
         for goal in &run.sometimes {
             *self.sometimes.entry(goal).or_default() += 1;
         }
@@ -82,6 +89,12 @@ impl Campaign {
         if example.is_none_or(|example| run.plan.seed < example.plan.seed) {
             self.examples.insert(run.verdict(), Box::new(run));
         }
+    }
+
+    /// Returns the invariants that were checked, but for which no seed produced a case.
+    pub fn unexercised(&self) -> Vec<&'static str> {
+        let without_cases = self.held.iter().filter(|(_, cases)| **cases == 0).map(|(id, _)| *id);
+        without_cases.filter(|id| !self.broken.contains_key(id)).collect()
     }
 
     /// Returns the coverage goals that the experiment requires and no seed reached.

@@ -103,6 +103,21 @@ fn hung_dealer_delays_verdicts_until_the_fault_ends() {
 }
 
 #[test]
+fn summary_names_the_invariants_that_had_no_case() {
+    let dir = experiment("");
+
+    let summary = output(dir.path(), &RUN);
+
+    let report = report(dir.path());
+    let invariants = report["invariants"].as_array().unwrap().iter();
+    let without_cases = invariants.filter(|own| own["held"] == true && own["checked"] == 0);
+    let mut ids: Vec<&str> = without_cases.map(|own| own["id"].as_str().unwrap()).collect();
+    ids.sort_unstable();
+    let line = format!("not exercised by this experiment: {}\n", ids.join(", "));
+    assert!(summary.contains(&line), "{summary}");
+}
+
+#[test]
 fn wrong_path_or_key_is_refused_with_the_choices() {
     let path = refusal(&kill("node/edge/selecter"), &RUN_IN_PROCESS);
     assert!(path.contains("no actor matches") && path.contains(" node/edge/selector\n"), "{path}");

@@ -380,6 +380,10 @@ fn print_problems(campaign: &Campaign) {
 
 fn print_coverage(experiment: &Experiment, campaign: &Campaign) {
     println!("  not checked in this world: {}", unchecked(experiment.world).join(", "));
+    let unexercised = campaign.unexercised();
+    if !unexercised.is_empty() {
+        println!("  not exercised by this experiment: {}", unexercised.join(", "));
+    }
     print_not_modelled(experiment.world);
 
     let goals: Vec<_> =
