@@ -186,7 +186,7 @@ async fn test(name: &str, done: &str, common: &ClusterArgs) -> Result<()> {
     let readable: Vec<&str> = readable.map(|check| check.log.as_str()).collect();
     emit(common.output, &json!({ done: name, "logs": checks }), || match &readable[..] {
         [] => format!("{done} collector {name}"),
-        logs => format!("{done} collector {name}; it can read {}", logs.join(", ")),
+        logs => format!("{done} collector {name}; readable logs: {}", logs.join(", ")),
     })?;
 
     let problems = LogCheck::problems(&checks);

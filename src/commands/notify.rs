@@ -292,7 +292,9 @@ fn format_channel(view: &ChannelView) -> String {
     let last = status
         .last
         .as_deref()
-        .map_or("no deliveries yet".into(), |at| format!("last delivery at {at}"));
+        .map_or("no deliveries since the channel last started".into(), |at| {
+            format!("last delivery at {at}")
+        });
     _ = write!(text, "  {last}; sending node: {}", status.node);
     if status.waiting > 0 {
         _ = write!(text, "; {} pending", status.waiting);

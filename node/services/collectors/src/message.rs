@@ -109,7 +109,7 @@ impl CollectorView {
     /// Describes the lag for a table.
     pub fn lag(&self) -> String {
         match self.lag_secs {
-            None => "not running".into(),
+            None => "starting or not running".into(),
             Some(secs @ ..60) => format!("{secs} s"),
             Some(secs) => duration(secs as f64),
         }
