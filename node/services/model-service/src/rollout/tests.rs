@@ -151,9 +151,11 @@ async fn score_forever(
 ) {
     let (rules, _) = RuleSet::load_only(&[]);
     let budget = Budget::PerMillion(10.0);
-    let mut engine = Engine::new(FeatureLimits::per_shard(1), Arc::new(rules), budget);
+    let rules = Arc::new(rules);
     let mut cross_shard = CrossShardState::default();
     for sequence in 0.. {
+        // No bundle flags a flow that an engine has seen often, and there are only 800 kinds.
+        let mut engine = Engine::new(FeatureLimits::per_shard(1), Arc::clone(&rules), budget);
         for batch in flows(100 * sequence + seed, 100) {
             let batch = Arc::new(batch);
             let context = cross_shard.observe(&batch);
