@@ -7,6 +7,7 @@
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::{JournalEvent, Operation, OperationResult};
+use datapath::WHOLE_SOURCE;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) const INVARIANT: Invariant = Invariant {
@@ -58,8 +59,15 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     };
 
     let mut verdicts: BTreeMap<u32, Vec<BTreeMap<u64, CumulativeCount>>> = BTreeMap::new();
-    for ((source, _), ranges) in stored {
-        match cumulative_counts(&ranges) {
+    for ((source, workload), ranges) in stored {
+        let counts = cumulative_counts(&ranges).or_else(|conflict| {
+            let is_rescored = rescored_in(source, conflict.start, conflict.end) > 0;
+            if workload != WHOLE_SOURCE || is_rescored {
+                return Err(conflict);
+            }
+            cumulative_counts(&without_late_marks(&ranges))
+        });
+        match counts {
             Ok(counts) => verdicts.entry(source).or_default().push(counts),
             // These events were divided among slices differently in two attempts, so the counts may
             // disagree. The source's total then cannot be checked either.
@@ -114,6 +122,19 @@ fn rescored_in_other_slices(case: &CheckContext<'_>) -> Vec<(u32, u64)> {
         }
     }
     slices.into_iter().flat_map(|(event, all)| std::iter::repeat_n(event, all.len() - 1)).collect()
+}
+
+/// Removes the empty ranges for which another disk has verdicts.
+///
+/// A site marks a range as empty if all of its events went to divisions. Those may have skipped the
+/// events, because the site had scored them in an earlier layout on another node. If that node then
+/// fails, the site cannot learn of its verdicts. The source's total must still be exact.
+fn without_late_marks(ranges: &[Range]) -> Vec<Range> {
+    let is_late_mark = |mark: &Range| {
+        let overlaps = |other: &Range| other.start < mark.end && mark.start < other.end;
+        mark.events == 0 && ranges.iter().any(|other| other.events > 0 && overlaps(other))
+    };
+    ranges.iter().filter(|range| !is_late_mark(range)).copied().collect()
 }
 
 /// A ledger range of one source and workload on one disk.
@@ -235,6 +256,22 @@ mod tests {
         assert!(bench.check(&INVARIANT).is_held());
         bench.record(1, stored(5, 0, 8, 3));
         assert!(!bench.check(&INVARIANT).is_held(), "nine verdicts for eight events");
+    }
+
+    #[test]
+    fn empty_mark_of_a_site_neither_hides_nor_replaces_verdicts() {
+        let operation = Operation::Ingest { source: 1, start: 0, end: 8 };
+        let mut bench = JournalBuilder::default();
+        bench.op(1, operation, OperationResult::Ingested);
+        bench.record(0, stored(WHOLE_SOURCE, 0, 4, 0)).record(0, stored(WHOLE_SOURCE, 4, 8, 0));
+        bench.record(1, stored(WHOLE_SOURCE, 0, 4, 4));
+        assert!(!bench.check(&INVARIANT).is_held(), "four verdicts are lost");
+
+        bench.record(0, stored(3, 4, 8, 4));
+        assert_eq!(bench.check(&INVARIANT), CheckResult::Held(8));
+
+        bench.record(0, stored(3, 0, 4, 4));
+        assert!(!bench.check(&INVARIANT).is_held(), "four verdicts are duplicated");
     }
 
     #[test]
