@@ -7,6 +7,7 @@ use super::client::NODE_TIMEOUT;
 use cluster::transport::Lane;
 use datapath::protocol::message::{DataRequest, DataResponse, decode_response, encode};
 use domain::Text;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use store::LedgerEntry;
@@ -52,9 +53,12 @@ impl ClusterClient {
 /// Sums ledger entries. Nodes may hold overlapping replicas of a workload's range, which count
 /// once, or consecutive ranges.
 fn sum(mut entries: Vec<LedgerEntry>) -> SourceProgress {
-    // An entry's `source` includes its workload. Among ranges with the same start, the longest
-    // comes first (`a` and `b` are swapped for `end`), so that it is the one that counts.
-    entries.sort_by(|a, b| (&a.source, a.start, b.end).cmp(&(&b.source, b.start, a.end)));
+    // An entry's `source` includes its workload. Of the ranges with the same start, the first one
+    // counts. That is the longest and then the fullest, because a site may have marked a range as
+    // empty while the node with its verdicts was unreachable.
+    entries.sort_by_cached_key(|entry| {
+        (entry.source.clone(), entry.start, Reverse(entry.end), Reverse(entry.events))
+    });
 
     let mut all = SourceProgress::default();
     for of_workload in entries.chunk_by(|a, b| a.source == b.source) {
@@ -74,16 +78,12 @@ fn sum(mut entries: Vec<LedgerEntry>) -> SourceProgress {
 mod tests {
     use super::*;
 
+    fn entry(source: &str, start: u64, end: u64, events: u64) -> LedgerEntry {
+        LedgerEntry { source: source.into(), start, end, events, flagged: 0, verdicts: [0; 32] }
+    }
+
     #[test]
     fn replicated_ledger_entries_count_once() {
-        let entry = |source: &str, start, end, events| LedgerEntry {
-            source: source.into(),
-            start,
-            end,
-            events,
-            flagged: 0,
-            verdicts: [0; 32],
-        };
         let ledgers = [
             // A lagging replica, its original, and the range that the next owner analyzed.
             entry("1/log", 0, 50, 5),
@@ -93,5 +93,11 @@ mod tests {
         ];
         assert_eq!(sum(ledgers.to_vec()), SourceProgress { events: 12, end: 90, nodes: 0 });
         assert_eq!(sum(Vec::new()), SourceProgress::default());
+    }
+
+    #[test]
+    fn replica_that_missed_some_verdicts_does_not_lower_the_count() {
+        let ledgers = vec![entry("1/log", 0, 80, 4), entry("1/log", 0, 80, 8)];
+        assert_eq!(sum(ledgers).events, 8);
     }
 }
