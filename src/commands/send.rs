@@ -148,7 +148,7 @@ pub async fn feed(arguments: &Arguments) -> Result<()> {
     let (inputs, _) = arguments.require_logs()?;
     // Never signalled: only the end of the process stops this.
     let (_stop, stopped) = watch::channel(false);
-    send_all(arguments, inputs, stopped).await?;
+    let _exit_code = send_all(arguments, inputs, stopped).await?;
     Ok(())
 }
 

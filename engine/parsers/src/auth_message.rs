@@ -174,10 +174,9 @@ fn pam(program: &str, message: &str) -> Option<AuthMessage> {
         pam_fields(AuthMessage { attempts, ..AuthMessage::failure() }, rest)
     } else if let Some(rest) = message.strip_prefix("session opened for user ") {
         AuthMessage::new(activity, AuthOutcome::Success).with_user(session_user(rest))
-    } else if let Some(rest) = message.strip_prefix("session closed for user ") {
-        AuthMessage::new(AuthActivity::Logoff, AuthOutcome::Success).with_user(session_user(rest))
     } else {
-        return None;
+        let rest = message.strip_prefix("session closed for user ")?;
+        AuthMessage::new(AuthActivity::Logoff, AuthOutcome::Success).with_user(session_user(rest))
     };
     Some(AuthMessage { service: non_empty(service), ..auth })
 }

@@ -167,7 +167,7 @@ fn group_incidents(
         }
 
         // Only a group that the store has divided needs to be grouped again.
-        let mut whole = Some(whole).filter(|_| parts.len() == 1);
+        let mut whole = (parts.len() == 1).then_some(whole);
         for (id, part) in parts {
             let groups = whole.take().map_or_else(|| group(&part), |whole| vec![whole]);
             let entry = members.entry(id).or_insert(IncidentParts { rank, groups: Vec::new() });

@@ -25,7 +25,6 @@ macro_rules! install_content {
 }
 
 /// Reads `content/`, and passes it to the engine.
-#[expect(clippy::unwrap_used, reason = "a test fails if it cannot read its files")]
 pub fn install() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content");
     let read = |path: &PathBuf| -> built_in::File {

@@ -56,7 +56,6 @@ pub fn data(name: &str) -> PathBuf {
 }
 
 /// Returns all files with `extension` under `dir`, sorted.
-#[expect(clippy::unwrap_used, reason = "a test fails if it cannot read its files")]
 pub fn files_under(dir: &Path, extension: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
     let mut pending = vec![dir.to_owned()];

@@ -21,7 +21,7 @@ const MAX_TITLE_ROWS: usize = 16;
 const RANGE_END_COLUMNS: [&str; 7] = ["end", "last", "stop", "high", "to_", "_to", "max"];
 
 /// Cell delimiters, most common first.
-const DELIMITERS: [u8; 3] = [b',', b';', b'\t'];
+const DELIMITERS: [u8; 3] = *b",;\t";
 
 /// Column names that identify the indicator column, regardless of the other columns' contents.
 const VALUE_COLUMNS: [&str; 6] =

@@ -23,12 +23,13 @@ pub(super) fn parse(bytes: &[u8]) -> Option<(char, usize)> {
 
 /// Parses an escape such as `\u00e4`, or two of them that form a surrogate pair.
 fn parse_unicode(bytes: &[u8]) -> Option<(char, usize)> {
-    let units = bytes.chunks_exact(UNICODE_ESCAPE_BYTES).take(2).map_while(parse_code_unit);
+    let (escapes, _) = bytes.as_chunks();
+    let units = escapes.iter().take(2).map_while(parse_code_unit);
     let character = char::decode_utf16(units).next()?.ok()?;
     Some((character, UNICODE_ESCAPE_BYTES * character.len_utf16()))
 }
 
-fn parse_code_unit(escape: &[u8]) -> Option<u16> {
+fn parse_code_unit(escape: &[u8; UNICODE_ESCAPE_BYTES]) -> Option<u16> {
     let mut unit = 0;
     for &digit in escape.strip_prefix(b"\\u")? {
         unit = unit * 16 + char::from(digit).to_digit(16)? as u16;

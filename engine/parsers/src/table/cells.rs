@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 /// The supported separators, most common first.
-pub(crate) const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
+pub(crate) const SEPARATORS: [u8; 4] = *b",;\t|";
 
 /// The characters for bytes `80` to `9f` in Windows-1252, as browsers decode them.
 const WINDOWS_1252_HIGH: [char; 32] = [

@@ -250,7 +250,8 @@ fn set_digits(digits: &mut [u8], mut number: i32) {
 fn write_sid(bytes: &[u8], out: &mut Vec<u8>) {
     let revision = u64::from(bytes[0]);
     let authority = bytes[2..8].iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
-    let subauthorities = bytes[8..].chunks_exact(4).map(unsigned);
+    let (words, _) = bytes[8..].as_chunks::<4>();
+    let subauthorities = words.iter().map(|word| unsigned(word));
 
     out.push(b'S');
     for part in [revision, authority].into_iter().chain(subauthorities) {

@@ -293,7 +293,7 @@ impl ApiState {
     /// Commits spooled entries whenever there is a quorum. It never returns.
     pub(super) async fn commit_spooled_audit<E>(&self) -> Result<Infallible, E> {
         let Some(spool) = &self.audit_spool else { return std::future::pending().await };
-        Ok(spool.run(|| self.control.has_quorum()).await)
+        spool.run(|| self.control.has_quorum()).await
     }
 
     /// Appends the entries after `last_number` to the node's audit file and publishes them to event

@@ -48,7 +48,7 @@ impl FindingsOutput {
             OpenOptions::new().create(true).write(true).read(true).truncate(false).open(path)?;
         let file_len = file.metadata()?.len();
         // The default skips the check for a line end if `length` is zero or nothing follows it.
-        let mut last_byte = [b'\n'];
+        let mut last_byte = *b"\n";
         if 0 < length && length < file_len {
             file.read_exact_at(&mut last_byte, length - 1)?;
         }

@@ -33,13 +33,12 @@ pub fn trigamma(mut x: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::f64::consts::{LN_2, PI};
+    use std::f64::consts::{EULER_GAMMA, LN_2, PI};
 
     #[test]
     fn matches_known_values() {
-        const EULER: f64 = 0.577_215_664_901_532_9;
-        assert!((digamma(1.0) + EULER).abs() < 1e-10);
-        assert!((digamma(0.5) + EULER + 2.0 * LN_2).abs() < 1e-10);
+        assert!((digamma(1.0) + EULER_GAMMA).abs() < 1e-10);
+        assert!((digamma(0.5) + EULER_GAMMA + 2.0 * LN_2).abs() < 1e-10);
         assert!((trigamma(1.0) - PI * PI / 6.0).abs() < 1e-10);
         assert!((trigamma(0.5) - PI * PI / 2.0).abs() < 1e-10);
         for x in [0.02, 0.7, 3.0, 9.99, 25.0, 1e4] {

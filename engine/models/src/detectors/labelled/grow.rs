@@ -174,7 +174,8 @@ struct Leaf {
 /// Sums the gradients of `rows` by column and bin.
 fn histogram(binned: &BinnedColumns, rows: &[u32], gradients: &[GradientSum]) -> Vec<GradientSum> {
     let mut histogram = vec![GradientSum::default(); binned.bins.len() * BINS];
-    for (bins, sums) in binned.bins.iter().zip(histogram.chunks_exact_mut(BINS)) {
+    let (columns, _) = histogram.as_chunks_mut::<BINS>();
+    for (bins, sums) in binned.bins.iter().zip(columns) {
         for &row in rows {
             sums[usize::from(bins[row as usize])].add(gradients[row as usize]);
         }

@@ -159,9 +159,7 @@ fn gradient_matches_finite_differences() {
     for part in weights.parts_mut() {
         part.iter_mut().for_each(|x| *x = (0.5 * rng.normal()) as f32);
     }
-    for lane in classes % LANES..LANES {
-        weights.out_bias[1][lane] = lstm::PADDING_BIAS;
-    }
+    weights.out_bias[1][classes % LANES..].fill(lstm::PADDING_BIAS);
     // Vary the lengths to cover both full and partial tiles.
     let inputs = [19, 3, 18, 0, 3, 7];
     let targets = [Some(3), None, Some(0), Some(3), Some(7), Some(18)];

@@ -130,9 +130,9 @@ pub(super) fn decode_value(value: &str, may_be_hex: bool) -> Cow<'_, str> {
 
 pub(super) fn decode_hex(text: &str) -> Option<Vec<u8>> {
     let digit = |b: u8| char::from(b).to_digit(16).map(|value| value as u8);
-    let pairs = text.as_bytes().chunks_exact(2);
-    if text.is_empty() || !pairs.remainder().is_empty() {
+    let (pairs, rest) = text.as_bytes().as_chunks();
+    if text.is_empty() || !rest.is_empty() {
         return None;
     }
-    pairs.map(|pair| Some(digit(pair[0])? << 4 | digit(pair[1])?)).collect()
+    pairs.iter().map(|&[high, low]| Some(digit(high)? << 4 | digit(low)?)).collect()
 }

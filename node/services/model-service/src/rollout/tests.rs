@@ -153,7 +153,7 @@ async fn score_forever(
     let budget = Budget::PerMillion(10.0);
     let rules = Arc::new(rules);
     let mut cross_shard = CrossShardState::default();
-    for sequence in 0.. {
+    for sequence in 0..u64::MAX {
         // No bundle flags a flow that an engine has seen often, and there are only 800 kinds.
         let mut engine = Engine::new(FeatureLimits::per_shard(1), Arc::clone(&rules), budget);
         for batch in flows(100 * sequence + seed, 100) {

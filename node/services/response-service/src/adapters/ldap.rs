@@ -100,6 +100,7 @@ async fn exchange(
     })
 }
 
+#[expect(clippy::result_large_err, reason = "the error is ldap3's, and is returned only once")]
 async fn operate(ldap: &mut Ldap, operation: &LdapOperation) -> Result<Vec<LdapEntry>, LdapError> {
     match operation {
         LdapOperation::Search { base, filter, attributes } => {

@@ -237,7 +237,7 @@ async fn deliver_batch(
         let last = bytes.len() + length as usize - 1;
         let record = slice.values().find_map(|part| part.records.get(&fingerprint));
         if let Some(record) = record.filter(|record| bytes.len() + record.line.len() < last) {
-            bytes.extend(record.line.bytes().chain([b'\n']));
+            bytes.extend(record.line.bytes().chain(*b"\n"));
             included.push(fingerprint);
         }
         bytes.resize(last, b' ');
