@@ -56,7 +56,7 @@ pub fn create(cluster: &str, now: SystemTime) -> Result<CertifiedKeyPem, Error> 
     // Only to validate the cluster's name.
     Identity::operator(cluster, "any")?;
 
-    let key = KeyPair::generate().map_err(Error::certificate)?;
+    let key = new_key_pair()?;
     let certificate =
         authority_params(cluster, now).self_signed(&key).map_err(Error::certificate)?;
     Ok(CertifiedKeyPem { certificate: certificate.pem(), key: key.serialize_pem() })
@@ -69,7 +69,7 @@ pub fn issue(
     now: SystemTime,
     lifetime: Duration,
 ) -> Result<CertifiedKeyPem, Error> {
-    let key = KeyPair::generate().map_err(Error::certificate)?;
+    let key = new_key_pair()?;
     let certificate = certify(authority_key, identity, &key, now, lifetime)?;
     Ok(CertifiedKeyPem { certificate, key: key.serialize_pem() })
 }
@@ -90,8 +90,13 @@ impl std::fmt::Debug for GeneratedKey {
 
 /// Generates a key pair whose certificate will be issued elsewhere.
 pub fn generate_key() -> Result<GeneratedKey, Error> {
-    let key = KeyPair::generate().map_err(Error::certificate)?;
+    let key = new_key_pair()?;
     Ok(GeneratedKey { key: key.serialize_pem(), public_key: key.public_key_raw().to_vec() })
+}
+
+/// Generates a P-256 key, the only kind that an inviter certifies.
+fn new_key_pair() -> Result<KeyPair, Error> {
+    KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).map_err(Error::certificate)
 }
 
 // The length and first byte of an uncompressed P-256 point (SEC 1, section 2.3.3).
@@ -141,7 +146,7 @@ pub(super) fn issue_inviter(
     now: SystemTime,
     lifetime: Duration,
 ) -> Result<CertifiedKeyPem, Error> {
-    let key = KeyPair::generate().map_err(Error::certificate)?;
+    let key = new_key_pair()?;
     let mut params = leaf_params(cluster, name, now, lifetime)?;
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
 

@@ -167,7 +167,7 @@ async fn untrusted_peers_never_reach_handler() {
 async fn tls_1_2_is_refused() {
     let (net, cluster) = (MemoryConnector::default(), Cluster::new("acme"));
     let _b = node(&net, cluster.node("two"), 2, "b");
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = super::tls::provider();
     let builder = rustls::ClientConfig::builder_with_provider(provider);
     let builder = builder.with_protocol_versions(&[&rustls::version::TLS12]).unwrap();
     let config =
@@ -196,7 +196,7 @@ async fn garbage_or_missing_certificate_gets_no_response() {
     let pem = cluster.authority.certificate.as_bytes();
     use rustls::pki_types::pem::PemObject;
     roots.add(rustls::pki_types::CertificateDer::from_pem_slice(pem).unwrap()).unwrap();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = super::tls::provider();
     let mut bare = rustls::ClientConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&rustls::version::TLS13])
         .unwrap()

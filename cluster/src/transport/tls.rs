@@ -20,6 +20,12 @@ use std::sync::Arc;
 use std::time::SystemTime;
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
+/// Returns the algorithms of the transport's TLS connections.
+#[expect(deprecated, reason = "the post-quantum provider would add aws-lc to the build")]
+pub(super) fn provider() -> Arc<rustls::crypto::CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
+}
+
 const ALPN: &[u8] = b"watchfire/1";
 
 /// The local certificate and key, and the trusted authorities.
@@ -64,7 +70,7 @@ pub fn verify_certificate(
     let chain = certificates(certificate)?;
     let (leaf, intermediates) = chain.split_first().ok_or_else(no_certificate)?;
 
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = provider();
     let verifier = WebPkiClientVerifier::builder_with_provider(root_store(authorities)?, provider);
     let verifier = verifier.build().map_err(Error::certificate)?;
 
@@ -120,7 +126,7 @@ impl Credentials {
         let key =
             PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(|e| Error::Key(e.to_string()))?;
 
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = provider();
         let versions = &[&rustls::version::TLS13];
         let mut verifier =
             WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), Arc::clone(&provider));
@@ -161,7 +167,7 @@ impl Credentials {
     /// Makes the client present no certificate.
     #[cfg(feature = "sim")]
     pub fn without_certificate(mut self, authorities: &str) -> Result<Self, Error> {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = provider();
         let client = ClientConfig::builder_with_provider(provider)
             .with_protocol_versions(&[&rustls::version::TLS13])?
             .with_root_certificates(root_store(authorities)?)

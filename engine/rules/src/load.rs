@@ -461,7 +461,7 @@ fn order_correlations(
 }
 
 /// Makes a temporal correlation without a condition require all its rules, as Sigma specifies.
-/// rsigma 0.15 requires only one.
+/// rsigma 0.23 requires only one.
 fn require_all_rules(rule: &mut CorrelationRule, yaml: &str) {
     // The parsed default cannot be distinguished from an explicit `gte: 1`, so the YAML is checked.
     let has_condition = |document: &str| {

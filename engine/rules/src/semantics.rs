@@ -1,11 +1,11 @@
 //! Works around differences between the rule engine and the Sigma specification. A rule is either
 //! rewritten so that both agree or rejected with a reason. No part of a rule is silently ignored.
 //!
-//! In rsigma 0.15:
+//! In rsigma 0.23:
 //! - wildcard strings under `startswith` and `endswith` are anchored at the wrong end;
 //! - wildcards do not match line breaks;
 //! - keywords with wildcards or `|all` are compared with whole values;
-//! - `|neq` is dropped next to other comparisons, and holds if any one of several values differs;
+//! - `|neq` with `|all` holds if any one of several values differs;
 //! - `|all` is refused for a single value;
 //! - some encodings are wrong or ignored; see [`encodings`].
 
@@ -22,7 +22,7 @@ pub(crate) enum Error {
     /// Placeholders need a processing pipeline, which is not supported.
     #[error("{0}|expand: placeholders are not supported; list the values in the rule")]
     Placeholders(String),
-    /// The engine would ignore one of the modifiers.
+    /// The specification does not define these combinations.
     #[error("{0}: |neq cannot be combined with another comparison; use `not` in the condition")]
     Neq(String),
     /// The engine would treat the wildcard as a literal.
@@ -127,10 +127,8 @@ fn normalize_item(item: &mut DetectionItem) -> Result<(), Error> {
         if has_any(COMPARISONS) || (wildcards && one_ended) {
             return Err(Error::Neq(field_name(item)));
         }
-        // The field must differ from every value.
-        if item.values.len() > 1 && !has(Modifier::All) {
-            item.field.modifiers.push(Modifier::All);
-        }
+        // The field must differ from every value, but the engine would negate "equals them all".
+        item.field.modifiers.retain(|modifier| *modifier != Modifier::All);
     } else if wildcards {
         wildcards_to_regex(item);
     }
@@ -245,6 +243,7 @@ mod tests {
     fn neq_requires_all_values_to_differ() {
         assert!(matches("user|neq: [root, admin]", &[("user", "guest")]));
         assert!(!matches("user|neq: [root, admin]", &[("user", "root")]));
+        assert!(!matches("user|neq|all: [root, admin]", &[("user", "root")]));
         assert!(!matches("user|neq: 'ad*'", &[("user", "admin")]));
     }
 

@@ -11,7 +11,7 @@ pub use platform::clock::{now, wall};
 /// Returns the UTC year of `time`, or 1970 if it is out of range.
 pub fn year(time: Timestamp) -> i16 {
     jiff::Timestamp::from_microsecond(time.micros())
-        .map_or(1970, |time| time.to_zoned(jiff::tz::TimeZone::UTC).year())
+        .map_or(1970, |time| time.to_zoned_datetime(jiff::tz::TimeZone::UTC).year())
 }
 
 /// Reads the rules of an IANA time zone from the host's database. As in the C library, the variable

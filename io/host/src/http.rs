@@ -18,7 +18,7 @@ use ureq::unversioned::transport::{ConnectProxyConnector, Connector as _, TcpCon
 /// a library that relies on one would panic.
 pub fn install_crypto_provider() {
     // It fails only if a provider is already installed.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    let _ = crate::tls::crypto_provider().install_default();
 }
 
 /// The settings of an HTTP client. Error statuses are returned as responses.

@@ -17,6 +17,12 @@ use std::path::Path;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
+/// Returns the algorithms of every TLS connection outside the cluster's transport.
+#[expect(deprecated, reason = "the post-quantum provider would add aws-lc to the build")]
+pub fn crypto_provider() -> rustls::crypto::CryptoProvider {
+    rustls::crypto::ring::default_provider()
+}
+
 /// The TLS settings for one destination. By default, the CAs of the node's system are trusted.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
@@ -140,7 +146,7 @@ impl TlsOptions {
     }
 
     fn verifier(&self) -> Result<Verifier, TlsError> {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(crypto_provider());
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(self.parse_authorities()?);
         if !self.is_exclusive && self.pin.is_none() {

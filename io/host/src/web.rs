@@ -1,6 +1,7 @@
 //! TLS configuration for the servers of a node.
 
 use crate::files::{Error, read};
+use crate::tls::crypto_provider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
@@ -25,8 +26,9 @@ pub fn server_config(
     let secret = PrivateKeyDer::from_pem_slice(read(key)?.as_bytes())
         .map_err(|error| invalid(key, error.to_string()))?;
 
-    crate::http::install_crypto_provider();
-    let builder = ServerConfig::builder_with_protocol_versions(versions);
+    let builder = ServerConfig::builder_with_provider(Arc::new(crypto_provider()))
+        .with_protocol_versions(versions)
+        .map_err(|error| invalid(certificate, error.to_string()))?;
     let builder = match clients {
         None => builder.with_no_client_auth(),
         Some(clients) => builder.with_client_cert_verifier(verifier(clients)?),
@@ -47,6 +49,7 @@ fn verifier(authorities: &Path) -> Result<Arc<dyn ClientCertVerifier>, Error> {
         roots.add(certificate).map_err(|error| invalid(error.to_string()))?;
     }
 
-    let built = WebPkiClientVerifier::builder(Arc::new(roots)).build();
+    let provider = Arc::new(crypto_provider());
+    let built = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), provider).build();
     built.map_err(|error| invalid(error.to_string()))
 }

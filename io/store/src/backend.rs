@@ -1,18 +1,18 @@
 //! Chooses how redb reaches a file on the current platform.
 
-use crate::Result;
 use platform::disk::{self, FileChange};
-use redb::StorageBackend;
 use redb::backends::FileBackend;
+use redb::{BackendError, StorageBackend};
 use std::fs::File;
-use std::io;
 use std::os::unix::fs::FileExt as _;
 
-pub(crate) fn for_file(file: File) -> Result<Box<dyn StorageBackend>> {
+pub(crate) type BackendResult<T> = Result<T, BackendError>;
+
+pub(crate) fn for_file(file: File) -> Box<dyn StorageBackend> {
     if platform::is_simulated() {
-        return Ok(Box::new(SimulatedFile(file)));
+        return Box::new(SimulatedFile(file));
     }
-    Ok(Box::new(FileBackend::new(file)?))
+    Box::new(FileBackend::new(file))
 }
 
 /// A real file under a simulation. It reports each change beforehand, so that the simulated disk
@@ -21,25 +21,25 @@ pub(crate) fn for_file(file: File) -> Result<Box<dyn StorageBackend>> {
 struct SimulatedFile(File);
 
 impl StorageBackend for SimulatedFile {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> BackendResult<u64> {
         Ok(self.0.metadata()?.len())
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
-        self.0.read_exact_at(out, offset)
+    fn read(&self, offset: u64, out: &mut [u8]) -> BackendResult<()> {
+        Ok(self.0.read_exact_at(out, offset)?)
     }
 
-    fn set_len(&self, length: u64) -> io::Result<()> {
+    fn set_len(&self, length: u64) -> BackendResult<()> {
         disk::before_change(&self.0, FileChange::SetLength(length))?;
-        self.0.set_len(length)
+        Ok(self.0.set_len(length)?)
     }
 
-    fn sync_data(&self) -> io::Result<()> {
-        disk::sync_data(&self.0)
+    fn sync_data(&self) -> BackendResult<()> {
+        Ok(disk::sync_data(&self.0)?)
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> BackendResult<()> {
         disk::before_change(&self.0, FileChange::Overwrite(offset..offset + data.len() as u64))?;
-        self.0.write_all_at(data, offset)
+        Ok(self.0.write_all_at(data, offset)?)
     }
 }

@@ -102,7 +102,7 @@ impl Database {
         let file = SealedBackend::open(path, &vault.policy(), DATABASE)?;
         // Creation is atomic, so an empty file has lost its data. redb would silently initialize
         // it.
-        if file.len().map_err(Error::files(path))? == 0 {
+        if file.len().map_err(|error| Error::files(path)(error.into()))? == 0 {
             return Err(Error::Corrupt { detail: format!("{} is empty", path.display()) });
         }
         // redb's error lacks the path.

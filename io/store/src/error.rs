@@ -13,8 +13,12 @@ const NEWER_ADVICE: &str = "it is not damaged, so do not delete it. Run the newe
 /// learns merely that an earlier operation has failed, may be the one that ends the process.
 static LAST_WRITE_FAILURE: ProcessLocal<Mutex<Option<String>>> = ProcessLocal::new(Mutex::default);
 
-pub(crate) fn remember_write_failure(error: &std::io::Error) {
-    *lock(&LAST_WRITE_FAILURE.get()) = Some(error.to_string());
+pub(crate) fn remember_write_failure(error: &redb::BackendError) {
+    let cause = match error {
+        redb::BackendError::Io(error) => error.to_string(),
+        other => other.to_string(),
+    };
+    *lock(&LAST_WRITE_FAILURE.get()) = Some(cause);
 }
 
 fn root_cause(error: &redb::Error) -> String {

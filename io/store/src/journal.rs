@@ -54,8 +54,8 @@ struct ScannedArea {
     previous_frames: u32,
 }
 
-fn disk_error(error: std::io::Error) -> Error {
-    redb::Error::Io(error).into()
+fn disk_error(error: impl Into<std::io::Error>) -> Error {
+    redb::Error::Io(error.into()).into()
 }
 
 /// The fields at the start of a frame, which are stored little-endian in this order.
@@ -106,7 +106,7 @@ fn preallocate(backend: &impl StorageBackend, target: u64) -> std::io::Result<()
         backend.write(length, &zeros[..count as usize])?;
         length += count;
     }
-    backend.sync_data()
+    Ok(backend.sync_data()?)
 }
 
 /// Returns the on-disk size of a frame with a payload of `length` bytes.

@@ -7,10 +7,11 @@
 //! A database's sealed pages straddle sectors. Like redb itself, this relies on powersafe
 //! overwrite: a torn write leaves the bytes outside its range as they were.
 
+use crate::backend::BackendResult;
 use crate::error::remember_write_failure;
 use crate::limits::SECTOR;
 use crate::{Error, Result, backend};
-use redb::{BackendError, StorageBackend};
+use redb::StorageBackend;
 use std::fs::File;
 use std::io::{self, Read as _, Write as _};
 use std::ops::Bound;
@@ -58,7 +59,7 @@ impl SealedBackend {
 
         let header = key.as_ref().map(FileKey::encoded_header).unwrap_or_default();
         file.write_all(header).map_err(Error::files(path))?;
-        Ok(Self { file: backend::for_file(file)?, key, geometry })
+        Ok(Self { file: backend::for_file(file), key, geometry })
     }
 
     pub fn open(path: &Path, policy: &Policy, geometry: Geometry) -> Result<Self> {
@@ -72,7 +73,7 @@ impl SealedBackend {
             }
             _ => Error::files(path)(error.into()),
         })?;
-        Ok(Self { file: backend::for_file(file)?, key, geometry })
+        Ok(Self { file: backend::for_file(file), key, geometry })
     }
 
     pub fn version(&self) -> Option<KeyVersion> {
@@ -95,7 +96,7 @@ impl SealedBackend {
         Err(io::Error::other(format!("{length} bytes at {offset} are not whole blocks")))
     }
 
-    fn write_file(&self, position: u64, data: &[u8]) -> io::Result<()> {
+    fn write_file(&self, position: u64, data: &[u8]) -> BackendResult<()> {
         self.file.write(position, data).inspect_err(remember_write_failure)
     }
 }
@@ -103,15 +104,14 @@ impl SealedBackend {
 /// Forwards redb's locks to the file.
 macro_rules! forward_locks {
     ($($name:ident -> $result:ty),*) => {$(
-        fn $name(&self, start: Bound<u64>, end: Bound<u64>)
-            -> std::result::Result<$result, BackendError> {
+        fn $name(&self, start: Bound<u64>, end: Bound<u64>) -> BackendResult<$result> {
             self.file.$name(start, end)
         }
     )*};
 }
 
 impl StorageBackend for SealedBackend {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> BackendResult<u64> {
         let length = self.file.len()?;
         if self.key.is_none() {
             return Ok(length);
@@ -122,7 +122,7 @@ impl StorageBackend for SealedBackend {
         Ok(clear + sealed_bytes / stride * block)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> BackendResult<()> {
         let Some(key) = &self.key else { return self.file.read(offset, out) };
         let Geometry { clear, block, tolerates_damage, .. } = self.geometry;
         if offset + out.len() as u64 <= clear {
@@ -147,13 +147,13 @@ impl StorageBackend for SealedBackend {
                 Ok(plain) => out.copy_from_slice(&plain[..out.len()]),
                 // Not zeros, which would pass for a block that was never written.
                 Err(_) if tolerates_damage => out.fill(0xff),
-                Err(error) => return Err(error.into()),
+                Err(error) => return Err(io::Error::from(error).into()),
             }
         }
         Ok(())
     }
 
-    fn set_len(&self, length: u64) -> io::Result<()> {
+    fn set_len(&self, length: u64) -> BackendResult<()> {
         if self.key.is_none() {
             return self.file.set_len(length).inspect_err(remember_write_failure);
         }
@@ -161,11 +161,11 @@ impl StorageBackend for SealedBackend {
         self.file.set_len(self.position(length)).inspect_err(remember_write_failure)
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> BackendResult<()> {
         self.file.sync_data().inspect_err(remember_write_failure)
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> BackendResult<()> {
         let Some(key) = &self.key else { return self.write_file(offset, data) };
         if offset + data.len() as u64 <= self.geometry.clear {
             return self.write_file(PAGE + offset, data);
@@ -183,7 +183,7 @@ impl StorageBackend for SealedBackend {
     }
 
     /// Releases redb's locks, which a child process could otherwise keep until its `exec`.
-    fn close(&self) -> io::Result<()> {
+    fn close(&self) -> BackendResult<()> {
         self.file.close()
     }
 

@@ -4,6 +4,7 @@
 //! lost, so writes can be lost, torn and reordered. A prefix of the length changes survives. All
 //! choices derive from the seed. The disk honors sync unless configured to ignore it.
 
+use crate::backend::BackendResult;
 use domain::entropy::Rng;
 use redb::StorageBackend;
 use std::io::{Error, ErrorKind, Result};
@@ -248,11 +249,11 @@ impl SimBackend {
 }
 
 impl StorageBackend for SimBackend {
-    fn len(&self) -> Result<u64> {
+    fn len(&self) -> BackendResult<u64> {
         Ok(self.lock_if_current()?.current.len() as u64)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> BackendResult<()> {
         let disk = self.lock_if_current()?;
         let at = offset as usize;
         let bytes = disk.current.get(at..at + out.len());
@@ -260,7 +261,7 @@ impl StorageBackend for SimBackend {
         Ok(())
     }
 
-    fn set_len(&self, len: u64) -> Result<()> {
+    fn set_len(&self, len: u64) -> BackendResult<()> {
         let mut disk = self.lock_if_current()?;
         disk.check_space()?;
         disk.step()?;
@@ -269,7 +270,7 @@ impl StorageBackend for SimBackend {
         Ok(())
     }
 
-    fn sync_data(&self) -> Result<()> {
+    fn sync_data(&self) -> BackendResult<()> {
         let mut disk = self.lock_if_current()?;
         disk.step()?;
         disk.syncs += 1;
@@ -277,7 +278,7 @@ impl StorageBackend for SimBackend {
         if std::mem::take(&mut disk.fail_sync) {
             let ops = std::mem::take(&mut disk.unsynced);
             disk.persist_partially(ops);
-            return Err(Error::other("sync failed"));
+            return Err(Error::other("sync failed").into());
         }
         if !disk.ignore_sync {
             disk.sync();
@@ -285,7 +286,7 @@ impl StorageBackend for SimBackend {
         Ok(())
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> BackendResult<()> {
         let mut disk = self.lock_if_current()?;
         disk.check_space()?;
         // The write during which the power fails may partially reach the disk.
@@ -298,6 +299,6 @@ impl StorageBackend for SimBackend {
         }
         disk.current[offset as usize..end].copy_from_slice(data);
         disk.unsynced.push(Op::Write { at: offset, data: data.to_vec() });
-        powered
+        Ok(powered?)
     }
 }

@@ -6,7 +6,7 @@ use super::{ReportEntry, RunReport, format_measure};
 use crate::experiment::WorldKind;
 use crate::plan::{Micros, PlannedFault};
 use crate::run::{Run, RunVerdict};
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 const STYLE: &str = include_str!("html/style.css");
 const SCRIPT: &str = include_str!("html/script.js");
@@ -31,7 +31,7 @@ pub fn page(run: &Run, file: &RunReport) -> String {
                 title {
                     (file.plan.experiment) " seed " (file.seed) ": " (verdict_label(file.verdict))
                 }
-                style nonce=(nonce) { (PreEscaped(STYLE)) }
+                style nonce=(nonce) { (Html::from_already_escaped_const(STYLE)) }
             }
             body {
                 (head(file))
@@ -44,7 +44,7 @@ pub fn page(run: &Run, file: &RunReport) -> String {
                     (numbers(file))
                     (violation_context(run, file))
                 }
-                script nonce=(nonce) { (PreEscaped(SCRIPT)) }
+                script nonce=(nonce) { (Html::from_already_escaped_const(SCRIPT)) }
             }
         }
     }
@@ -63,7 +63,7 @@ fn seconds(at: Micros) -> String {
     format!("{:.3} s", at as f64 / 1e6)
 }
 
-fn head(file: &RunReport) -> Markup {
+fn head(file: &RunReport) -> Html {
     let replay = format!("watchfire simulate replay {}-{}.json", file.plan.experiment, file.seed);
     let verdict = verdict_label(file.verdict);
 
@@ -105,7 +105,7 @@ fn head(file: &RunReport) -> Markup {
     }
 }
 
-fn legend() -> Markup {
+fn legend() -> Html {
     html! {
         p.soft {
             "Each row is a node: green is up, amber paused, grey down. The blue stripe marks the \
@@ -116,7 +116,7 @@ fn legend() -> Markup {
     }
 }
 
-fn invariants(file: &RunReport) -> Markup {
+fn invariants(file: &RunReport) -> Html {
     html! {
         h2 { "Invariants" }
         table {
@@ -145,7 +145,7 @@ fn invariants(file: &RunReport) -> Markup {
     }
 }
 
-fn faults(file: &RunReport) -> Markup {
+fn faults(file: &RunReport) -> Html {
     let label =
         |id: &str| file.plan.faults.iter().find(|own| own.id == id).map(PlannedFault::label);
 
@@ -173,7 +173,7 @@ fn faults(file: &RunReport) -> Markup {
 }
 
 /// Compares the run with its *control*, the same run without faults.
-fn numbers(file: &RunReport) -> Markup {
+fn numbers(file: &RunReport) -> Html {
     let operations = &file.operations;
     let control = file.control.as_ref();
     let rows = [
@@ -211,7 +211,7 @@ fn numbers(file: &RunReport) -> Markup {
     }
 }
 
-fn violation_context(run: &Run, file: &RunReport) -> Markup {
+fn violation_context(run: &Run, file: &RunReport) -> Html {
     if run.first_violation().is_none() {
         return html! {};
     }
@@ -222,7 +222,7 @@ fn violation_context(run: &Run, file: &RunReport) -> Markup {
     }
 }
 
-fn log(lines: &[ReportEntry]) -> Markup {
+fn log(lines: &[ReportEntry]) -> Html {
     html! {
         div.scroll {
             table.log {

@@ -1,7 +1,7 @@
 //! Writes rule test results as JUnit XML for CI servers.
 
 use admin::rules::testing::CaseOutcome;
-use maud::{PreEscaped, html};
+use maud::{Html, html};
 
 /// Replaces control characters, which XML forbids even when escaped.
 fn sanitize(text: &str) -> String {
@@ -18,7 +18,7 @@ pub fn render(outcomes: &[CaseOutcome]) -> String {
         .count();
 
     let document = html! {
-        (PreEscaped("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"))
+        (Html::from_already_escaped_const("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"))
         testsuite name="watchfire rules" tests=(outcomes.len()) failures=(failures)
             skipped=(skipped) {
             @for outcome in outcomes {

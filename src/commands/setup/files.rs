@@ -263,7 +263,7 @@ fn self_signed(address: &str) -> Result<CertifiedKeyPem> {
     params.not_before = (now() - BACKDATE).into();
     params.not_after = (now() + AUTHORITY_LIFETIME).into();
 
-    let key = KeyPair::generate()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     Ok(CertifiedKeyPem { certificate: params.self_signed(&key)?.pem(), key: key.serialize_pem() })
 }
 

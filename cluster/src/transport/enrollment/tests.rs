@@ -144,7 +144,7 @@ fn node_acceptor(
     let certificate = |pem: &authority::CertifiedKeyPem| {
         CertificateDer::from_pem_slice(pem.certificate.as_bytes()).unwrap()
     };
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = crate::transport::tls::provider();
     let key = PrivateKeyDer::from_pem_slice(issued.key.as_bytes()).unwrap();
     let mut config = rustls::ServerConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&rustls::version::TLS13])

@@ -6,6 +6,7 @@
 
 use super::super::authority::CertifiedKeyPem;
 use super::super::error::Error as LinkError;
+use super::super::tls::provider;
 use super::Error;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{Resumption, WebPkiServerVerifier};
@@ -41,10 +42,6 @@ pub(super) fn sha256(bytes: &[u8]) -> [u8; 32] {
     let mut hash = [0; 32];
     hash.copy_from_slice(SHA256_SUITE.common.hash_provider.hash(bytes).as_ref());
     hash
-}
-
-fn provider() -> Arc<CryptoProvider> {
-    Arc::new(rustls::crypto::ring::default_provider())
 }
 
 /// Returns the inviter's acceptor and the hash that clients pin.

@@ -1,6 +1,6 @@
 //! Corrects the modifiers that re-encode a value.
 //!
-//! In rsigma 0.15:
+//! In rsigma 0.23:
 //! - `|base64offset` keeps a last character that depends on the text after the value;
 //! - `|windash` varies only `-`, and not an option that the rule writes with `/`;
 //! - `|windash` is ignored next to Base64, and UTF-16 is ignored without it.

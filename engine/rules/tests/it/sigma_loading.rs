@@ -35,6 +35,20 @@ fn legacy_aggregation_is_reported_with_replacement() {
     }
 }
 
+/// Users have stored such rules, although the specification does not allow them.
+#[test]
+fn loosely_typed_values_are_accepted() {
+    for item in [
+        "CommandLine|contains: 4444",
+        "IpAddress|cidr: 10.0.0.1/8",
+        "IpPort|gt: '1024'",
+        "TargetUserName|exists: 'true'",
+    ] {
+        let (titles, problems) = load(&rule("Loose", &format!("    {item}\n{GOOD}")));
+        assert_eq!((titles.len(), problems), (1, vec![]), "{item}");
+    }
+}
+
 #[test]
 fn broken_document_does_not_affect_others() {
     let broken = "title: 'Broken'\nlogsource: [\n";

@@ -4,6 +4,7 @@
 //! A *journal* is a write-ahead log, and a `SealedBackend` a file that is encrypted as the vault's
 //! policy demands.
 
+use crate::backend::BackendResult;
 use crate::sealed_file::{JOURNAL, SealedBackend};
 use crate::{Error, Result, file};
 use domain::lock;
@@ -36,29 +37,29 @@ impl JournalFile {
         Ok(Self(shared))
     }
 
-    fn with<T>(&self, act: impl FnOnce(&SealedBackend) -> io::Result<T>) -> io::Result<T> {
+    fn with<T>(&self, act: impl FnOnce(&SealedBackend) -> BackendResult<T>) -> BackendResult<T> {
         act(lock(&self.0.file).as_ref().ok_or_else(failed_earlier)?)
     }
 }
 
 impl StorageBackend for JournalFile {
-    fn len(&self) -> io::Result<u64> {
+    fn len(&self) -> BackendResult<u64> {
         self.with(SealedBackend::len)
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+    fn read(&self, offset: u64, out: &mut [u8]) -> BackendResult<()> {
         self.with(|file| file.read(offset, out))
     }
 
-    fn set_len(&self, length: u64) -> io::Result<()> {
+    fn set_len(&self, length: u64) -> BackendResult<()> {
         self.with(|file| file.set_len(length))
     }
 
-    fn sync_data(&self) -> io::Result<()> {
+    fn sync_data(&self) -> BackendResult<()> {
         self.with(SealedBackend::sync_data)
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
+    fn write(&self, offset: u64, data: &[u8]) -> BackendResult<()> {
         self.with(|file| file.write(offset, data))
     }
 }
@@ -82,7 +83,7 @@ impl OpenFile for Shared {
 
         let copy = |path: &Path| {
             let new = SealedBackend::create(path, &self.vault.policy(), JOURNAL)?;
-            new.write(0, &content).map_err(Error::files(path))?;
+            new.write(0, &content).map_err(|error| Error::files(path)(error.into()))?;
             Ok(new)
         };
         let new = file::prepare(&self.path, copy).map_err(io::Error::other)?;

@@ -58,7 +58,7 @@ impl StoreView {
     /// Returns a blob after verifying its BLAKE3 hash. A secret whose master key has been retired
     /// counts as missing, so that it is fetched again.
     pub fn blob(&self, hash: [u8; 32]) -> Result<Option<Vec<u8>>> {
-        let Some(stored) = self.txn.open_table(TABLE)?.get(hash)? else { return Ok(None) };
+        let Some(stored) = self.txn.open_table(TABLE)?.get_owned(hash)? else { return Ok(None) };
         let bytes = match open(&hash, stored.value())? {
             StoredBlob::Plain(plain) => Ok(plain.to_vec()),
             StoredBlob::Sealed(sealed) => self.txn.vault.policy().unseal(sealed.to_vec()),
@@ -74,7 +74,7 @@ impl StoreView {
     /// Returns whether a blob exists and is not encrypted as the vault currently requires of
     /// secrets.
     pub(crate) fn is_stale_secret(&self, hash: [u8; 32]) -> Result<bool> {
-        let Some(stored) = self.txn.open_table(TABLE)?.get(hash)? else { return Ok(false) };
+        let Some(stored) = self.txn.open_table(TABLE)?.get_owned(hash)? else { return Ok(false) };
         let header = match open(&hash, stored.value())? {
             StoredBlob::Plain(_) => None,
             StoredBlob::Sealed(sealed) => Header::parse(sealed).ok().flatten(),

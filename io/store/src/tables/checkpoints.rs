@@ -5,6 +5,7 @@
 use crate::error::check_limit;
 use crate::limits::{MAX_CHECKPOINT_BYTES, MAX_KEY_BYTES};
 use crate::{Result, StoreView, record};
+use redb::ReadableTable as _;
 use redb::{TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<&str, &[u8]> = TableDefinition::new("checkpoints");
@@ -31,7 +32,7 @@ pub(crate) fn write(
 
 impl StoreView {
     pub fn checkpoint(&self, name: &str) -> Result<Option<Vec<u8>>> {
-        let Some(stored) = self.txn.open_table(TABLE)?.get(name)? else { return Ok(None) };
+        let Some(stored) = self.txn.open_table(TABLE)?.get_owned(name)? else { return Ok(None) };
         let bytes = record::open_bytes("checkpoints", VERSION, name.as_bytes(), stored.value())?;
         Ok(Some(bytes.to_vec()))
     }

@@ -8,6 +8,7 @@
 use crate::error::check_limit;
 use crate::limits::MAX_ENTITY_BYTES;
 use crate::{Error, Result, StoreView, record};
+use redb::ReadableTable as _;
 use redb::{TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
@@ -166,7 +167,7 @@ impl StoreView {
 
         let mut states = Vec::new();
         let mut size = 0;
-        for entry in self.txn.open_table(TABLE)?.range::<Key>((from, to))? {
+        for entry in self.txn.open_table(TABLE)?.range((from, to))? {
             if size >= bytes {
                 return Ok(EntityPage { states, is_last: false });
             }

@@ -108,8 +108,7 @@ impl StoreView {
         }
 
         let mut digests = Vec::new();
-        for entry in self.txn.open_table(TABLE)?.range::<Key>((from, Bound::Unbounded))?.take(limit)
-        {
+        for entry in self.txn.open_table(TABLE)?.range((from, Bound::Unbounded))?.take(limit) {
             let (key, stored) = entry?;
             let (hour, node) = key.value();
             digests.push((hour, node, decode((hour, node), stored.value())?.sum()));

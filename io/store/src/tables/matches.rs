@@ -208,7 +208,7 @@ impl StoreView {
     }
 
     fn stored_matches(&self, keys: RangeInclusive<Key>) -> Result<Matches> {
-        let entries = self.txn.open_table(TABLE)?.range(keys)?;
+        let entries = self.txn.open_table(TABLE)?.range_owned(keys)?;
         Ok(Box::new(entries.map(|entry| {
             let (key, stored) = entry?;
             let (finding, ..) = key.value();

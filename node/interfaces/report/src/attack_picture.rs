@@ -10,7 +10,7 @@ use domain::entity::Entity;
 use domain::timeline::Step;
 use formatting::{severity_key, time, truncate, visible};
 use layout::{Layout, PlacedStep};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 const WIDTH: f64 = 900.0;
 const LABEL_WIDTH: f64 = 215.0;
@@ -30,7 +30,7 @@ pub fn attack_picture<'a>(
     steps: impl IntoIterator<Item = &'a Step>,
     parties: &[domain::Party],
     link: &dyn Fn(&Entity) -> Option<String>,
-) -> Markup {
+) -> Html {
     let layout = Layout::new(steps, parties);
     if layout.steps.is_empty() {
         return html! {};
@@ -79,7 +79,7 @@ fn level(layout: &Layout<'_>, entity: &Entity) -> f64 {
     (index as f64 + 0.5) * LANE_HEIGHT
 }
 
-fn lane(entity: &Entity, y: f64, url: Option<String>) -> Markup {
+fn lane(entity: &Entity, y: f64, url: Option<String>) -> Html {
     let kind = if matches!(entity, Entity::User(_)) { "account" } else { "host" };
     let name = visible(&entity.to_string());
     let label = html! { text.party x="52" y=(y) { (truncate(&name, MAX_LABEL_CHARS)) } };
@@ -102,7 +102,7 @@ fn date_and_clock(step: &Step) -> (String, String) {
 
 /// Labels the steps with their times, as far as the labels do not overlap. A date appears only
 /// where it changes.
-fn axis(steps: &[PlacedStep<'_>], positions: &[f64], top: f64) -> Markup {
+fn axis(steps: &[PlacedStep<'_>], positions: &[f64], top: f64) -> Html {
     let mut ticks = Vec::new();
     let mut last_x = 0.0;
     let mut last_date = String::new();
@@ -127,7 +127,7 @@ fn axis(steps: &[PlacedStep<'_>], positions: &[f64], top: f64) -> Markup {
 
 /// Draws a step as a numbered circle on its lane, with a line to the acting account, and arrows
 /// from and to the other hosts involved.
-fn step(layout: &Layout<'_>, placed: &PlacedStep<'_>, number: usize, x: f64) -> Markup {
+fn step(layout: &Layout<'_>, placed: &PlacedStep<'_>, number: usize, x: f64) -> Html {
     let Step { cause, summary, .. } = placed.step;
     let y = level(layout, &placed.lane);
     html! {
@@ -148,7 +148,7 @@ fn step(layout: &Layout<'_>, placed: &PlacedStep<'_>, number: usize, x: f64) -> 
 }
 
 /// Draws a vertical arrow that ends `clearance` before `to`.
-fn arrow(x: f64, from: f64, to: f64, clearance: f64) -> Markup {
+fn arrow(x: f64, from: f64, to: f64, clearance: f64) -> Html {
     let direction = (to - from).signum();
     let tip = to - direction * (clearance + 1.0);
     let barb = tip - direction * 6.0;
@@ -159,7 +159,7 @@ fn arrow(x: f64, from: f64, to: f64, clearance: f64) -> Markup {
     }
 }
 
-fn legend(layout: &Layout<'_>) -> Markup {
+fn legend(layout: &Layout<'_>) -> Html {
     html! {
         figcaption {
             ol {

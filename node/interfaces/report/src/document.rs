@@ -1,12 +1,12 @@
 //! The head and stylesheet that all HTML pages share.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 const STYLE: &str = concat!(include_str!("look.css"), include_str!("html/style.css"));
 
 /// Renders the `<head>` element with the given Content Security Policy, the shared stylesheet and
 /// the page's own styles. `nonce` must be the one by which `policy` allows inline styles.
-pub(super) fn head(title: &str, policy: &str, nonce: &str, page_style: &str) -> Markup {
+pub(super) fn head(title: &str, policy: &str, nonce: &str, page_style: &'static str) -> Html {
     html! {
         head {
             meta charset="utf-8";
@@ -15,7 +15,10 @@ pub(super) fn head(title: &str, policy: &str, nonce: &str, page_style: &str) -> 
             meta name="color-scheme" content="light dark";
             meta name="referrer" content="no-referrer";
             title { "Watchfire: " (title) }
-            style nonce=(nonce) { (PreEscaped(STYLE)) (PreEscaped(page_style)) }
+            style nonce=(nonce) {
+                (Html::from_already_escaped_const(STYLE))
+                (Html::from_already_escaped_const(page_style))
+            }
         }
     }
 }

@@ -14,7 +14,7 @@ use learning::evaluation::metrics::Confusion;
 use learning::evaluation::{
     Evaluation, LabelDetections, RankingInterval, RowCounts, ScorerMetrics,
 };
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 
 const PAGE_STYLE: &str = include_str!("evaluation.css");
 
@@ -67,7 +67,7 @@ pub fn evaluation(evaluation: &Evaluation, inputs: &EvaluationInputs) -> String 
     .into_string()
 }
 
-fn lede(evaluation: &Evaluation, inputs: &EvaluationInputs) -> Markup {
+fn lede(evaluation: &Evaluation, inputs: &EvaluationInputs) -> Html {
     let RowCounts { benign: benign_rows, attacks } = evaluation.rows;
     let RowCounts { benign: repeated_benign_rows, attacks: repeated_attacks } = evaluation.repeats;
 
@@ -86,7 +86,7 @@ fn lede(evaluation: &Evaluation, inputs: &EvaluationInputs) -> Markup {
     }
 }
 
-fn metrics_section(evaluation: &Evaluation) -> Markup {
+fn metrics_section(evaluation: &Evaluation) -> Html {
     html! {
         section aria-labelledby="measures-h" {
             h2 #measures-h { "Metrics" }
@@ -106,7 +106,7 @@ fn metrics_section(evaluation: &Evaluation) -> Markup {
     }
 }
 
-fn row(scorer: &ScorerMetrics) -> Markup {
+fn row(scorer: &ScorerMetrics) -> Html {
     // The Wilson confidence interval of the false positive rate.
     let (low, high) = Confusion::wilson(scorer.confusion.false_alarms, scorer.confusion.benign);
     let interval = |low: f64, high: f64| format!("{low:.4} to {high:.4}");
@@ -153,7 +153,7 @@ fn calibration_points(scorer: &ScorerMetrics) -> Vec<(f64, f64)> {
         .collect()
 }
 
-fn plots(evaluation: &Evaluation) -> Markup {
+fn plots(evaluation: &Evaluation) -> Html {
     let roc = Plot {
         title: "ROC",
         x_label: "false positive rate (log scale)",
@@ -216,7 +216,7 @@ struct Plot {
 }
 
 /// Draws one line per scorer through points in the unit square.
-fn draw_plot(plot: Plot, evaluation: &Evaluation) -> Markup {
+fn draw_plot(plot: Plot, evaluation: &Evaluation) -> Html {
     let Plot { title, x_label, y_label, x_ticks, y_ticks, has_diagonal, points } = plot;
 
     let width = SIDE - LEFT - RIGHT;
@@ -254,7 +254,7 @@ fn draw_plot(plot: Plot, evaluation: &Evaluation) -> Markup {
     }
 }
 
-fn detections_by_label(evaluation: &Evaluation) -> Markup {
+fn detections_by_label(evaluation: &Evaluation) -> Html {
     html! {
         @if !evaluation.detections.is_empty() {
             section aria-labelledby="found-h" {

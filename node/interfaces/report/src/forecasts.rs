@@ -10,7 +10,7 @@ use crate::forecasting::{SeriesForecast, format_compact, notes, percent};
 use crate::graphics::ChartScale;
 use forecast::Outlook;
 use formatting::{number, time, visible};
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 const PAGE_STYLE: &str = include_str!("forecasts.css");
 
@@ -74,14 +74,14 @@ pub fn page(
         (DOCTYPE)
         html lang="en" {
             (head(&title, &policy, nonce, PAGE_STYLE))
-            body { (PreEscaped(body)) }
+            body { (Html::from_already_escaped(body)) }
         }
     }
     .into_string()
 }
 
 /// Renders the forecast section of a run report, or nothing if there is no forecast.
-pub(super) fn section(outlooks: &[Outlook]) -> Markup {
+pub(super) fn section(outlooks: &[Outlook]) -> Html {
     let results: Vec<SeriesForecast> =
         outlooks.iter().filter_map(SeriesForecast::with_defaults).collect();
 
@@ -118,7 +118,7 @@ fn first_day_summary(result: &SeriesForecast) -> String {
     format!("{expected} {name} expected in the first day (upper estimate {high})")
 }
 
-fn capacity_table(days: &[DailyCapacity]) -> Markup {
+fn capacity_table(days: &[DailyCapacity]) -> Html {
     html! {
         section.series {
             h2 { "Required capacity" }
@@ -140,7 +140,7 @@ fn capacity_table(days: &[DailyCapacity]) -> Markup {
     }
 }
 
-fn series(result: &SeriesForecast) -> Markup {
+fn series(result: &SeriesForecast) -> Html {
     let forecast = &result.forecast;
     // Only the expected value is used, so the level of the interval does not matter.
     let total = forecast.sum(0..forecast.mean.len(), 0.0).expected;
@@ -233,7 +233,7 @@ impl ChartScale for Frame {
 
 /// Draws one series as SVG: its history and earlier forecasts, and then the current forecast with
 /// its bands and critical windows.
-fn plot(result: &SeriesForecast) -> Markup {
+fn plot(result: &SeriesForecast) -> Html {
     let frame = Frame::new(result);
     let now = result.series.len();
     let day = result.series.grid().seasons().short.max(1);

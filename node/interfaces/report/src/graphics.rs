@@ -2,13 +2,13 @@
 
 use domain::{Ballot, Contribution, Severity, Vote};
 use formatting::severity_key;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// SVG path of the logo's flame, in a 24 x 24 box.
 pub const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
                      C10 8.5 10.5 5 12 2z";
 
-pub fn badge(severity: Severity) -> Markup {
+pub fn badge(severity: Severity) -> Html {
     html! { span class={ "badge " (severity_key(severity)) } { (severity.name()) } }
 }
 

@@ -16,7 +16,7 @@ use super::forecasts;
 use super::model::{RunReport, RunState};
 use crate::graphics::FLAME;
 use formatting::{duration, number, percent, span, time, visible};
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 use std::io::BufWriter;
 
 /// Maximum number of findings shown with a full explanation, including the most severe finding of
@@ -61,7 +61,7 @@ pub fn page(report: &RunReport) -> String {
                     (tables::run(report))
                 }
                 (footer(report))
-                script nonce=(nonce) { (PreEscaped(SCRIPT)) }
+                script nonce=(nonce) { (Html::from_already_escaped_const(SCRIPT)) }
             }
         }
     }
@@ -91,7 +91,7 @@ enum Column {
     Right(&'static str),
 }
 
-fn table_head(columns: &[Column]) -> Markup {
+fn table_head(columns: &[Column]) -> Html {
     html! {
         thead { tr {
             @for column in columns {
@@ -104,7 +104,7 @@ fn table_head(columns: &[Column]) -> Markup {
     }
 }
 
-fn logo() -> Markup {
+fn logo() -> Html {
     html! {
         svg.mark viewBox="0 0 24 24" width="22" height="22" aria-hidden="true" {
             path d=(FLAME) {}
@@ -113,7 +113,7 @@ fn logo() -> Markup {
     }
 }
 
-fn header(report: &RunReport) -> Markup {
+fn header(report: &RunReport) -> Html {
     html! {
         header {
             div.bar {
@@ -154,7 +154,7 @@ fn lede(report: &RunReport) -> String {
     out
 }
 
-fn tile(label: &str, value: &str, note: &str) -> Markup {
+fn tile(label: &str, value: &str, note: &str) -> Html {
     html! {
         div.tile {
             dt { (label) }
@@ -163,7 +163,7 @@ fn tile(label: &str, value: &str, note: &str) -> Markup {
     }
 }
 
-fn tiles(report: &RunReport) -> Markup {
+fn tiles(report: &RunReport) -> Html {
     let verdicts = &report.verdicts;
     let counts = report.total_counts();
     let speed = format!("{} per second", number(report.events_per_second.max(0.0).round() as u64));
@@ -182,7 +182,7 @@ fn tiles(report: &RunReport) -> Markup {
     }
 }
 
-fn banner(report: &RunReport) -> Markup {
+fn banner(report: &RunReport) -> Html {
     let RunState::Learning { rows, needed } = report.state else { return html! {} };
     let share = if needed == 0 { 1.0 } else { (rows as f64 / needed as f64).min(1.0) };
 
@@ -199,7 +199,7 @@ fn banner(report: &RunReport) -> Markup {
     }
 }
 
-fn footer(report: &RunReport) -> Markup {
+fn footer(report: &RunReport) -> Html {
     let id = report
         .ranked()
         .first()

@@ -5,7 +5,7 @@ use domain::Timestamp;
 use domain::timeline::Step;
 use formatting::{plural, severity_key, time, visible};
 use incidents::story::{Line, Story};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::{Value, json};
 
 /// The lines of a story on a page.
@@ -40,7 +40,7 @@ pub(crate) fn omission(story: &Story<'_>) -> Option<String> {
     (story.omitted > 0).then(|| format!("The exported timeline also has {count}."))
 }
 
-fn lines_html(lines: &[Line<'_>]) -> Markup {
+fn lines_html(lines: &[Line<'_>]) -> Html {
     let mut calendar = Calendar::default();
     html! {
         ol {
@@ -65,7 +65,7 @@ fn lines_html(lines: &[Line<'_>]) -> Markup {
 }
 
 /// Renders a story. `link` gives the page that searches for an address, a domain or a file.
-pub fn story_html(story: &Story<'_>, link: &dyn Fn(&str) -> Option<String>) -> Markup {
+pub fn story_html(story: &Story<'_>, link: &dyn Fn(&str) -> Option<String>) -> Html {
     html! {
         div.attack-story {
             @for thread in &story.threads {

@@ -3,7 +3,7 @@
 use super::widgets::roles::write_access;
 use super::{Console, PageContent, PageRequest, second_factor};
 use api::is_oidc_user;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let name = request.user.clone().unwrap_or_default();
@@ -33,7 +33,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     }
 }
 
-fn password_panel(name: &str) -> Markup {
+fn password_panel(name: &str) -> Html {
     html! {
         section.panel #password aria-labelledby="password-title" {
             header { h2 #password-title { "Password" } }
@@ -70,7 +70,7 @@ fn password_panel(name: &str) -> Markup {
     }
 }
 
-fn session_panel() -> Markup {
+fn session_panel() -> Html {
     html! {
         section.panel #session aria-labelledby="session-title" {
             header { h2 #session-title { "Session" } }

@@ -15,7 +15,7 @@ use actor_admin::message::{ActorView, NodeActors};
 use flow_control::tree::LifecycleStatus;
 use formatting::{list, number, plural, visible};
 use inspect::{inspect, unavailable};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -194,7 +194,7 @@ fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageCo
 
 type CachedActors = super::cluster_cache::Cached<Vec<NodeActors>>;
 
-fn head(nodes: &[&NodeActors], total: usize, problems: &[(NodeActor<'_>, ActorProblem)]) -> Markup {
+fn head(nodes: &[&NodeActors], total: usize, problems: &[(NodeActor<'_>, ActorProblem)]) -> Html {
     let bad = problems.iter().filter(|(_, problem)| problem.needs_attention()).count() as u64;
     let count = plural(total as u64, "component", "components");
     let unreachable = nodes.iter().filter(|node| node.actors.is_err());
@@ -225,8 +225,8 @@ fn problem_list(
     nodes: &[&NodeActors],
     problems: &[(NodeActor<'_>, ActorProblem)],
     selected: Option<NodeActor<'_>>,
-    fresh: &Markup,
-) -> Markup {
+    fresh: &Html,
+) -> Html {
     html! {
         section.panel #lints aria-labelledby="lints-title" {
             header {
@@ -275,7 +275,7 @@ fn matches_filter(request: &PageRequest, node: &str, path: &str) -> bool {
     words.split_whitespace().all(|word| node.contains(word) || path.to_lowercase().contains(word))
 }
 
-fn tree_toolbar(request: &PageRequest, fresh: &Markup) -> Markup {
+fn tree_toolbar(request: &PageRequest, fresh: &Html) -> Html {
     let views = [("", "/actors", "All nodes"), ("top", "/actors?view=top", "Busiest")];
     html! {
         header {
@@ -297,12 +297,7 @@ fn tree_toolbar(request: &PageRequest, fresh: &Markup) -> Markup {
 }
 
 /// Renders the supervision tree, with one row for all actors that share a role.
-fn tree(
-    request: &PageRequest,
-    nodes: &[&NodeActors],
-    all: &[NodeActor<'_>],
-    fresh: &Markup,
-) -> Markup {
+fn tree(request: &PageRequest, nodes: &[&NodeActors], all: &[NodeActor<'_>], fresh: &Html) -> Html {
     let mut roles: Vec<(String, Vec<NodeActor<'_>>)> = Vec::new();
     let mut places: BTreeMap<String, usize> = BTreeMap::new();
     for entry in all.iter().filter(|entry| matches_filter(request, entry.node, &entry.actor.path)) {
@@ -341,7 +336,7 @@ fn node_width(nodes: &[&NodeActors]) -> f64 {
 }
 
 /// Renders the heading of the strip of nodes: each region's name above its nodes' columns.
-fn regions(nodes: &[&NodeActors]) -> Markup {
+fn regions(nodes: &[&NodeActors]) -> Html {
     let column_width = node_width(nodes);
     let mut places = Vec::new();
     let mut left = 0.0;
@@ -363,7 +358,7 @@ fn regions(nodes: &[&NodeActors]) -> Markup {
 }
 
 /// Renders the totals of all actors of one role. The name links to the one with the worst problem.
-fn row(role: &str, actors: &[NodeActor<'_>], nodes: &[&NodeActors], filter: &str) -> Markup {
+fn row(role: &str, actors: &[NodeActor<'_>], nodes: &[&NodeActors], filter: &str) -> Html {
     // The CSS classes `l1` to `l6` indent the row.
     let depth = role.matches('/').count().min(5) + 1;
     let mailboxes = || actors.iter().filter_map(|entry| entry.actor.mailbox);
@@ -427,7 +422,7 @@ impl QueueBar {
 }
 
 /// Renders one bar per node, whose height shows the mailbox depth.
-fn strip(actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
+fn strip(actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Html {
     let column_width = node_width(nodes);
     // The actors of one node are contiguous.
     let by_node = actors.chunk_by(|a, b| a.node == b.node);
@@ -457,7 +452,7 @@ fn strip(actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
 }
 
 /// Renders the actors with the deepest mailboxes.
-fn busiest_table(request: &PageRequest, all: &[NodeActor<'_>], fresh: &Markup) -> Markup {
+fn busiest_table(request: &PageRequest, all: &[NodeActor<'_>], fresh: &Html) -> Html {
     let mut busiest: Vec<&NodeActor<'_>> = all
         .iter()
         .filter(|entry| {
@@ -577,7 +572,7 @@ mod tests {
     fn panel_of_an_actor_is_replaced_when_its_node_is_gone() {
         let (page, _) = render_cluster(1, "us-1/node/consensus");
 
-        let panel = &page.right[0].0;
+        let panel = page.right[0].clone().into_string();
         assert!(panel.contains(r#"data-of="us-1/node/consensus""#), "{panel}");
         assert!(panel.contains("Status unknown"), "{panel}");
     }
@@ -585,8 +580,10 @@ mod tests {
     #[test]
     fn page_with_100k_actors_is_small() {
         let (sheet, _) = render_cluster(200, "");
-        let bytes: usize = sheet.left.iter().chain(&sheet.right).map(|part| part.0.len()).sum();
-        assert!(sheet.head.0.contains("100,000 components"), "{:?}", sheet.head);
+        let parts = sheet.left.into_iter().chain(sheet.right);
+        let bytes: usize = parts.map(|part| part.into_string().len()).sum();
+        let head = sheet.head.into_string();
+        assert!(head.contains("100,000 components"), "{head}");
         assert!(bytes < 300 << 10, "{bytes} B");
     }
 

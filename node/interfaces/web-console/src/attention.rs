@@ -19,7 +19,7 @@ use flow_control::tree::LifecycleStatus;
 use formatting::{list, number, plural, visible};
 use incidents::targets::ResponseTargets;
 use incidents::{IncidentList, IncidentRecord};
-use maud::{Markup, html};
+use maud::{Html, html};
 use node_health::checker::WarningKind;
 use response_service::message::RunDetail;
 use std::collections::BTreeMap;
@@ -45,7 +45,7 @@ enum Level {
 }
 
 impl Level {
-    fn icon(self) -> Markup {
+    fn icon(self) -> Html {
         match self {
             Self::Failure => icon("bad", "bad"),
             Self::Warning => icon("warn", "warn"),
@@ -108,7 +108,7 @@ impl WorkQueue<'_> {
         self.approvals.total + self.incidents.queue().count() + self.problems.len()
     }
 
-    pub fn render(&self, now: Timestamp) -> Markup {
+    pub fn render(&self, now: Timestamp) -> Html {
         let mut runs: Vec<&RunDetail> = self.approvals.oldest.iter().collect();
         runs.sort_by_cached_key(|run| deadline(run));
         let more_runs = self.approvals.total.saturating_sub(runs.len());
@@ -165,7 +165,7 @@ impl WorkQueue<'_> {
 }
 
 /// Renders an incident's status above its assignees.
-pub fn triage_state(incident: &IncidentRecord) -> Markup {
+pub fn triage_state(incident: &IncidentRecord) -> Html {
     let names: Vec<String> = incident.assignees.iter().map(|name| visible(name)).collect();
     let is_urgent = incident.summary.severity >= Severity::High && !incident.is_closed();
     html! {
@@ -189,11 +189,11 @@ fn deadline(run: &RunDetail) -> Option<Timestamp> {
     deadlines.min().map(|at| Timestamp::from_micros(at.as_microsecond()))
 }
 
-fn due(note: &TimeNote) -> Markup {
+fn due(note: &TimeNote) -> Html {
     html! { p.due { b { (note.length) } span { (note.bound) } } }
 }
 
-fn approval_row(run: &RunDetail, now: Timestamp) -> Markup {
+fn approval_row(run: &RunDetail, now: Timestamp) -> Html {
     let countdown = deadline(run).map(|at| time_left(at, now));
     let summary = &run.summary;
     let link = format!("/responses?run={}", run.summary.id);
@@ -214,7 +214,7 @@ fn approval_row(run: &RunDetail, now: Timestamp) -> Markup {
     }
 }
 
-fn incident_row(incident: &IncidentRecord, targets: &ResponseTargets, now: Timestamp) -> Markup {
+fn incident_row(incident: &IncidentRecord, targets: &ResponseTargets, now: Timestamp) -> Html {
     let summary = &incident.summary;
     html! {
         li id=(incident.id) tabindex="-1" data-row {
@@ -236,7 +236,7 @@ fn incident_row(incident: &IncidentRecord, targets: &ResponseTargets, now: Times
     }
 }
 
-fn problem_row(problem: &SystemProblem) -> Markup {
+fn problem_row(problem: &SystemProblem) -> Html {
     html! {
         li id=(problem.id) tabindex="-1" data-row {
             span.kind { (problem.level.icon()) "System" }

@@ -8,7 +8,7 @@ use audit_log::adapters::log_file::{AuditLine, ChainLink, verify_chain};
 use coordination::control_log::audit::{AuditEntry, ChainHash};
 use domain::Timestamp;
 use formatting::{number, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 const PAGE_SIZE: usize = 100;
 
@@ -64,7 +64,7 @@ fn matches_filter(entry: &AuditEntry, words: &str) -> bool {
     words.split_whitespace().all(|word| text.contains(word))
 }
 
-fn entry_table(request: &PageRequest, entries: &[ChainedEntry], now: Timestamp) -> Markup {
+fn entry_table(request: &PageRequest, entries: &[ChainedEntry], now: Timestamp) -> Html {
     let words = request.param("q").to_lowercase();
     let matching: Vec<&ChainedEntry> =
         entries.iter().rev().filter(|chained| matches_filter(&chained.entry, &words)).collect();
@@ -110,7 +110,7 @@ fn entry_table(request: &PageRequest, entries: &[ChainedEntry], now: Timestamp) 
     }
 }
 
-fn entry_row(chained: &ChainedEntry, now: Timestamp) -> Markup {
+fn entry_row(chained: &ChainedEntry, now: Timestamp) -> Html {
     let ChainedEntry { number, entry, .. } = chained;
     html! {
         tr id={ "entry-" (number) } {

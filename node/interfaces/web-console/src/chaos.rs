@@ -15,7 +15,7 @@ use experiment_runner::{
     RunProgress, SEEDS, SeedReport, World,
 };
 use formatting::{number, plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The suggested number of seeds. Real nodes take seconds for each, so these fit the time limit.
 const DEFAULT_SEEDS: u64 = 5;
@@ -43,7 +43,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     }
 }
 
-fn head(last: Option<&ExperimentRun>) -> Markup {
+fn head(last: Option<&ExperimentRun>) -> Html {
     let headline = last.map_or_else(
         || "No experiment runs yet".to_owned(),
         |run| format!("{}: {}", run.request.experiment, outcome(run)),
@@ -76,14 +76,14 @@ fn outcome(run: &ExperimentRun) -> String {
     }
 }
 
-fn render_time(text: &str, now: Timestamp) -> Markup {
+fn render_time(text: &str, now: Timestamp) -> Html {
     match text.parse::<jiff::Timestamp>() {
         Ok(at) => time_tag(Timestamp::from_micros(at.as_microsecond()), now),
         Err(_) => html! { (text) },
     }
 }
 
-fn verdict(verdict: &ExperimentVerdict) -> Markup {
+fn verdict(verdict: &ExperimentVerdict) -> Html {
     let level = match verdict {
         ExperimentVerdict::Pass => "ok",
         ExperimentVerdict::Fail => "bad",
@@ -97,7 +97,7 @@ fn run_panel(
     active: Option<RunActivity>,
     can_write: bool,
     now: Timestamp,
-) -> Markup {
+) -> Html {
     let Some(run) = run else {
         let choose = html! { "Select an experiment to start a run." };
         let placeholder = empty_state("loop", "", "No runs yet", &choose);
@@ -142,7 +142,7 @@ fn run_panel(
     }
 }
 
-fn not_modelled(progress: &RunProgress) -> Markup {
+fn not_modelled(progress: &RunProgress) -> Html {
     html! {
         @if !progress.not_modelled.is_empty() {
             div.plan #not-modelled {
@@ -153,7 +153,7 @@ fn not_modelled(progress: &RunProgress) -> Markup {
     }
 }
 
-fn counts(run: &ExperimentRun) -> Markup {
+fn counts(run: &ExperimentRun) -> Html {
     let RunProgress { passed, failed, inconclusive, .. } = run.progress;
     let part = run.progress.done() as f64 / run.request.seeds as f64;
     let total =
@@ -179,7 +179,7 @@ fn seed_report(
     report: &SeedReport,
     active: Option<RunActivity>,
     can_write: bool,
-) -> Markup {
+) -> Html {
     let file = format!("/api/v1/experiments/runs/{}/reports/{}", run.number, report.seed);
     let is_replaying =
         active == Some(RunActivity::Replaying { number: run.number, seed: report.seed });
@@ -217,7 +217,7 @@ fn seed_report(
     }
 }
 
-fn run_list(runs: &[ExperimentRun], shown: Option<&ExperimentRun>, now: Timestamp) -> Markup {
+fn run_list(runs: &[ExperimentRun], shown: Option<&ExperimentRun>, now: Timestamp) -> Html {
     html! {
         section.panel #runs aria-labelledby="runs-title" {
             header { h2 #runs-title { "Runs" } span.more { "stored on this node" } }
@@ -256,7 +256,7 @@ fn experiments(
     available: &[ExperimentInfo],
     active: Option<RunActivity>,
     can_write: bool,
-) -> Markup {
+) -> Html {
     html! {
         section.panel #experiments aria-labelledby="experiments-title" {
             header { h2 #experiments-title { "Experiments" } }
@@ -276,7 +276,7 @@ fn experiments(
     }
 }
 
-fn start_form(experiment: &ExperimentInfo, active: Option<RunActivity>, can_write: bool) -> Markup {
+fn start_form(experiment: &ExperimentInfo, active: Option<RunActivity>, can_write: bool) -> Html {
     let defaults = ExperimentRequest::with_defaults(&experiment.name);
     let field = |name: &str, label: &str, value: u64, max: Option<u64>| {
         html! {

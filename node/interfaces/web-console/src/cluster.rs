@@ -17,7 +17,7 @@ use cluster::control::NodeRole;
 use coordination::directives::RegionDirective;
 use coordination::roles::Resource;
 use formatting::{list, number, plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeMap;
 
 /// A link whose last heartbeat is older than this is shown as down. Nodes send heartbeats twice a
@@ -67,7 +67,7 @@ fn unreachable_nodes(region: &RegionStatus) -> Vec<String> {
     unreachable.map(|(name, _)| name.clone()).collect()
 }
 
-fn head(snapshot: &ClusterSurvey) -> Markup {
+fn head(snapshot: &ClusterSurvey) -> Html {
     let regions = &snapshot.regions.regions;
     let regions_without = |has_property: fn(&RegionStatus) -> bool| {
         let all = regions.iter().filter(|(_, region)| !has_property(region));
@@ -151,7 +151,7 @@ fn region_boxes(snapshot: &ClusterSurvey) -> Vec<RegionBox<'_>> {
     boxes
 }
 
-fn heartbeat_cell(snapshot: &ClusterSurvey, from: &str, by: &str) -> Markup {
+fn heartbeat_cell(snapshot: &ClusterSurvey, from: &str, by: &str) -> Html {
     if from == by || !is_reachable(snapshot, by) {
         return html! { td.r.soft { "–" } };
     }
@@ -162,7 +162,7 @@ fn heartbeat_cell(snapshot: &ClusterSurvey, from: &str, by: &str) -> Markup {
     }
 }
 
-fn links(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
+fn links(snapshot: &ClusterSurvey, fresh: &Html) -> Html {
     let names: Vec<&str> = snapshot.regions.regions.keys().map(String::as_str).collect();
     let link_states = link_states(snapshot, &names);
     let boxes = region_boxes(snapshot);
@@ -199,7 +199,7 @@ fn is_leader(member: &MemberSummary) -> bool {
     member.report.as_ref().is_some_and(|report| report.role == NodeRole::Leader)
 }
 
-fn nodes(snapshot: &ClusterSurvey, rates: &BTreeMap<String, NodeRate>, fresh: &Markup) -> Markup {
+fn nodes(snapshot: &ClusterSurvey, rates: &BTreeMap<String, NodeRate>, fresh: &Html) -> Html {
     let reachable = snapshot.members.values().filter(|member| member.report.is_some()).count();
 
     html! {
@@ -232,7 +232,7 @@ fn node_table(
     snapshot: &ClusterSurvey,
     region: &RegionStatus,
     rates: &BTreeMap<String, NodeRate>,
-) -> Markup {
+) -> Html {
     let max_rate = rates.values().map(|rate| rate.events).fold(1.0, f64::max);
 
     html! {
@@ -275,7 +275,7 @@ fn role(member: Option<&MemberSummary>) -> &str {
     }
 }
 
-fn raft(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
+fn raft(snapshot: &ClusterSurvey, fresh: &Html) -> Html {
     let voters: Vec<(&String, &MemberSummary)> =
         snapshot.members.iter().filter(|(_, member)| member.is_voter).collect();
     let applied = |member: &MemberSummary| member.report.as_ref().map(|report| report.applied);
@@ -344,7 +344,7 @@ fn raft(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
 }
 
 /// Draws one square for each workload that is based in the region `home`.
-fn workload_squares(snapshot: &ClusterSurvey, home: &str) -> Markup {
+fn workload_squares(snapshot: &ClusterSurvey, home: &str) -> Html {
     let all = &snapshot.regions.workloads;
     let own: Vec<_> = all.iter().filter(|(_, workload)| workload.home == home).collect();
 
@@ -390,7 +390,7 @@ fn describe_workloads(snapshot: &ClusterSurvey, home: &str) -> String {
     text
 }
 
-fn workloads(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
+fn workloads(snapshot: &ClusterSurvey, fresh: &Html) -> Html {
     html! {
         section.panel #workloads aria-labelledby="work-title" {
             header { h2 #work-title { "Workloads" } span.more { "by home region" } (fresh) }
@@ -442,7 +442,7 @@ fn orders(
     region: &str,
     order: Option<RegionDirective>,
     plan: Option<Result<MovePlan, Error>>,
-) -> Markup {
+) -> Html {
     let current = snapshot.regions.regions.get(region).and_then(|region| region.order);
     let can_write = request.can_write(Resource::Regions);
     let troubled = snapshot
@@ -500,7 +500,7 @@ fn orders(
     }
 }
 
-fn resume_form(region: &str, current: RegionDirective, can_write: bool) -> Markup {
+fn resume_form(region: &str, current: RegionDirective, can_write: bool) -> Html {
     html! {
         p {
             "Region " b { (region) } " is " b { (state(current)) } ". What this operation does: "
@@ -526,7 +526,7 @@ fn confirm_form(
     order: RegionDirective,
     plan: Option<Result<MovePlan, Error>>,
     can_write: bool,
-) -> Markup {
+) -> Html {
     let plan = match plan {
         Some(Ok(plan)) => plan,
         Some(Err(error)) => return error_state(Some(&error.to_string())),

@@ -8,7 +8,7 @@ use collectors::message::CollectorView;
 use collectors::services::{KINDS, Kind, Setting};
 use coordination::roles::Resource;
 use formatting::{plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::{Value, json};
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
@@ -40,7 +40,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     PageContent::single_column("Collectors", head, vec![list, add_panel(request, selected, all)])
 }
 
-fn list(request: &PageRequest, all: &[CollectorView]) -> Markup {
+fn list(request: &PageRequest, all: &[CollectorView]) -> Html {
     html! {
         section.panel #collectors aria-label="Collectors" {
             @if all.is_empty() {
@@ -58,7 +58,7 @@ fn list(request: &PageRequest, all: &[CollectorView]) -> Markup {
     }
 }
 
-fn row(request: &PageRequest, view: &CollectorView) -> Markup {
+fn row(request: &PageRequest, view: &CollectorView) -> Html {
     let can_write = request.can_write(Resource::Playbooks);
     let title = Kind::find(&view.kind).map_or("", |kind| kind.title);
     html! {
@@ -83,7 +83,7 @@ fn row(request: &PageRequest, view: &CollectorView) -> Markup {
     }
 }
 
-fn add_panel(request: &PageRequest, selected: Option<&Kind>, all: &[CollectorView]) -> Markup {
+fn add_panel(request: &PageRequest, selected: Option<&Kind>, all: &[CollectorView]) -> Html {
     html! {
         section.panel #add aria-labelledby="add-title" {
             header {
@@ -101,7 +101,7 @@ fn add_panel(request: &PageRequest, selected: Option<&Kind>, all: &[CollectorVie
     }
 }
 
-fn add_form(request: &PageRequest, kind: &Kind, all: &[CollectorView]) -> Markup {
+fn add_form(request: &PageRequest, kind: &Kind, all: &[CollectorView]) -> Html {
     let can_write = request.can_write(Resource::Playbooks);
     let has_kind = all.iter().any(|view| view.kind == kind.name);
     let (required, optional): (Vec<_>, Vec<_>) = kind
@@ -144,7 +144,7 @@ fn add_form(request: &PageRequest, kind: &Kind, all: &[CollectorView]) -> Markup
     }
 }
 
-fn field(setting: &Setting) -> Markup {
+fn field(setting: &Setting) -> Html {
     html! {
         label.field {
             span { (setting.label) }

@@ -13,7 +13,7 @@ use connections::Connection;
 use domain::Timestamp;
 use forecast::ceiling::{MIN_HOURS, SUSTAINED_SAMPLES};
 use formatting::{number, plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use node_health::diagnostics::{NodeDiagnostics, ProcessDiagnostics};
 use node_health::own_metrics::MetricStatus;
 use observability::calls::WINDOW_MINUTES;
@@ -66,7 +66,7 @@ fn node_problems(reports: &Reports) -> Vec<String> {
     problems
 }
 
-fn head(request: &PageRequest, reports: &Reports, connections: &[Connection<'_>]) -> Markup {
+fn head(request: &PageRequest, reports: &Reports, connections: &[Connection<'_>]) -> Html {
     let problems = node_problems(reports);
     let down = connections.iter().filter(|connection| connection.is_down()).count();
     let headline = if down > 0 {
@@ -88,7 +88,7 @@ fn head(request: &PageRequest, reports: &Reports, connections: &[Connection<'_>]
     }
 }
 
-fn connections_panel(reports: &Reports, connections: &[Connection<'_>], fresh: &Markup) -> Markup {
+fn connections_panel(reports: &Reports, connections: &[Connection<'_>], fresh: &Html) -> Html {
     html! {
         section.panel #connections aria-labelledby="connections-title" {
             header {
@@ -129,7 +129,7 @@ fn merge_errors(processes: &Processes<'_>) -> Vec<ClusterErrors> {
     merged
 }
 
-fn errors_panel(processes: &Processes<'_>, now: Timestamp, fresh: &Markup) -> Markup {
+fn errors_panel(processes: &Processes<'_>, now: Timestamp, fresh: &Html) -> Html {
     let groups = merge_errors(processes);
     html! {
         section.panel #errors aria-labelledby="errors-title" {
@@ -164,7 +164,7 @@ fn errors_panel(processes: &Processes<'_>, now: Timestamp, fresh: &Markup) -> Ma
     }
 }
 
-fn metrics_panel(processes: &Processes<'_>, fresh: &Markup) -> Markup {
+fn metrics_panel(processes: &Processes<'_>, fresh: &Html) -> Html {
     html! {
         section.panel #own-metrics aria-labelledby="own-metrics-title" {
             header {
@@ -187,7 +187,7 @@ fn metrics_panel(processes: &Processes<'_>, fresh: &Markup) -> Markup {
     }
 }
 
-fn metric_row(node: &str, status: &MetricStatus) -> Markup {
+fn metric_row(node: &str, status: &MetricStatus) -> Html {
     let show = |value: Option<f64>| match value {
         Some(value) => status.metric.format(value),
         None => "–".to_owned(),

@@ -3,14 +3,14 @@
 use super::Console;
 use super::widgets::{icon, time_tag};
 use formatting::{number, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use uplink::EdgeState;
 
 const COLUMNS: [&str; 5] =
     ["Edge node", "State", "Last seen", "Queued findings", "Rules and models"];
 
 /// Renders the edge nodes. The panel is hidden while there are none.
-pub fn panel(api: &Console) -> Markup {
+pub fn panel(api: &Console) -> Html {
     let edges = api.edge_nodes();
     let now = api.wall();
 

@@ -18,7 +18,7 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::Resource;
 use formatting::visible;
-use maud::{Markup, html};
+use maud::{Html, html};
 use search::{DEFAULT_EVENTS, SearchRequest, SearchResponse};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -100,7 +100,7 @@ fn entity(request: &PageRequest) -> Option<PageEntity<'_>> {
 
 impl PageEntity<'_> {
     /// Returns the query for its events, and the panel of its incidents, under any of its names.
-    async fn look_up(&self, api: &Console) -> (String, Markup) {
+    async fn look_up(&self, api: &Console) -> (String, Html) {
         let loaded = api.finding_snapshot().await.ok();
         let snapshot = loaded.clone().unwrap_or_default();
         let (query, names) = if self.kind == "Account" {
@@ -180,7 +180,7 @@ async fn side_panels(
     caller: &AuthenticatedCaller,
     search: &SearchRequest,
     found: &SearchResponse,
-) -> Vec<Markup> {
+) -> Vec<Html> {
     let mut panels = vec![saved_searches::panel(api, request, Some(search))];
     if request.can_write(Resource::Threats) && !found.events.is_empty() {
         panels.extend(pin_form(api, caller, search).await);
@@ -205,7 +205,7 @@ async fn pin_form(
     api: &Console,
     caller: &AuthenticatedCaller,
     search: &SearchRequest,
-) -> Option<Markup> {
+) -> Option<Html> {
     let snapshot = api.finding_snapshot().await.ok()?;
     let mut open: Vec<_> = snapshot.records.queue().collect();
     open.sort_by_key(|incident| !incident.assignees.contains(&caller.name));
@@ -214,7 +214,7 @@ async fn pin_form(
 }
 
 /// Renders the incidents that involve a host or account.
-fn incidents(all: &[&incidents::IncidentRecord], name: &str, is_loaded: bool) -> Markup {
+fn incidents(all: &[&incidents::IncidentRecord], name: &str, is_loaded: bool) -> Html {
     html! {
         section.panel #entity-incidents {
             header {

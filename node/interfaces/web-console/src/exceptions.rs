@@ -13,7 +13,7 @@ use detection::exceptions::{propose, suppresses};
 use domain::exception::{Exception, MODELS};
 use domain::{FindingId, Text, Timestamp};
 use formatting::{number, plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The number of findings that the preview scans, followed by the number that it lists.
 const MAX_SCANNED: usize = 10_000;
@@ -80,7 +80,7 @@ pub fn parse_rules(text: &str) -> impl Iterator<Item = &str> {
     text.lines().map(str::trim).filter(|line| !line.is_empty())
 }
 
-fn head(count: usize) -> Markup {
+fn head(count: usize) -> Html {
     let headline = match count as u64 {
         0 => "No exceptions".to_owned(),
         count => plural(count, "exception", "exceptions"),
@@ -98,7 +98,7 @@ fn head(count: usize) -> Markup {
 
 type ExceptionListing = Result<Gathered<Vec<ExceptionStatus>>, Error>;
 
-fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Markup {
+fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Html {
     let can_write = request.can_write(Resource::Threats);
     let Gathered { found: mut all, missing } = match listed {
         Ok(listed) => listed,
@@ -135,7 +135,7 @@ fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Mark
     }
 }
 
-fn exception_row(status: &ExceptionStatus, can_write: bool, now: Timestamp) -> Markup {
+fn exception_row(status: &ExceptionStatus, can_write: bool, now: Timestamp) -> Html {
     html! {
         tr id={ "exception-" (status.id) } tabindex="-1" data-row {
             th scope="row" { (visible(&status.scope)) }
@@ -161,7 +161,7 @@ fn exception_row(status: &ExceptionStatus, can_write: bool, now: Timestamp) -> M
 }
 
 /// Renders the fields for an exception's reason and lifetime.
-fn justification_fields() -> Markup {
+fn justification_fields() -> Html {
     html! {
         label.field {
             span { "Reason" }
@@ -186,7 +186,7 @@ fn add_form(
     draft: Option<Exception>,
     hidden: &[&ReplicatedFinding],
     scanned: usize,
-) -> Markup {
+) -> Html {
     let can_write = request.can_write(Resource::Threats);
     let values = draft.clone().unwrap_or_default();
     let text = |part: &Option<Text>| part.as_ref().map_or(String::new(), ToString::to_string);
@@ -249,7 +249,7 @@ fn add_form(
 /// Renders the findings that an exception would have suppressed.
 /// `hidden` holds those among the `scanned` findings. A condition on *context* tests an asset or
 /// GeoIP attribute, as in `zone=lab`.
-fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> Markup {
+fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> Html {
     // A filter tests the fields of events, which findings do not store.
     if let Some(filter) = &draft.filter {
         return html! {

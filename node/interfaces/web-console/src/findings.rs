@@ -19,7 +19,7 @@ use cluster::replication::ReplicatedFinding;
 use coordination::roles::Resource;
 use domain::{Classification, FindingId, Severity, Text, Timestamp};
 use formatting::{number, plural, severity_key, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use pipeline::findings::view::severity_name;
 use std::cmp::Reverse;
 use std::collections::HashSet;
@@ -180,7 +180,7 @@ impl ListFilter<'_> {
     }
 
     /// Renders the links to the background that the view leaves out.
-    fn background_note(&self, rows: &[Row<'_>]) -> Markup {
+    fn background_note(&self, rows: &[Row<'_>]) -> Html {
         let hidden = count_findings(rows, |row| self.is_in_view("background", row));
         html! {
             p.lede #background {
@@ -315,7 +315,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 }
 
 /// Renders the problem with a search, and the fields that it can use.
-pub fn query_error(error: &QueryError) -> Markup {
+pub fn query_error(error: &QueryError) -> Html {
     html! {
         div.query-error role="alert" {
             p { (icon("warn", "warn")) " " (with_code_spans(&error.problem)) "." }
@@ -324,7 +324,7 @@ pub fn query_error(error: &QueryError) -> Markup {
     }
 }
 
-pub fn query_help() -> Markup {
+pub fn query_help() -> Html {
     html! {
         details.query-help {
             summary { "Search syntax" }
@@ -343,7 +343,7 @@ pub fn query_help() -> Markup {
 }
 
 /// Renders the heading and the filters. An invalid search has no `rows`, and so no counts.
-fn head(filter: &ListFilter<'_>, headline: &str, rows: Option<&[Row<'_>]>) -> Markup {
+fn head(filter: &ListFilter<'_>, headline: &str, rows: Option<&[Row<'_>]>) -> Html {
     let request = filter.request;
     let kept = request.query.iter().filter(|(key, _)| matches!(key.as_str(), "view" | "severity"));
 
@@ -370,7 +370,7 @@ fn head(filter: &ListFilter<'_>, headline: &str, rows: Option<&[Row<'_>]>) -> Ma
     }
 }
 
-fn view_chips(filter: &ListFilter<'_>, rows: Option<&[Row<'_>]>) -> Markup {
+fn view_chips(filter: &ListFilter<'_>, rows: Option<&[Row<'_>]>) -> Html {
     let request = filter.request;
     let views = VIEWS
         .iter()
@@ -400,7 +400,7 @@ fn view_chips(filter: &ListFilter<'_>, rows: Option<&[Row<'_>]>) -> Markup {
     }
 }
 
-fn severity_chips(filter: &ListFilter<'_>, rows: Option<&[Row<'_>]>) -> Markup {
+fn severity_chips(filter: &ListFilter<'_>, rows: Option<&[Row<'_>]>) -> Html {
     let request = filter.request;
     html! {
         nav.chips aria-label="Severity" {
@@ -427,7 +427,7 @@ fn table(
     matches: &Matches,
     listed: &[Row<'_>],
     selected: Option<Row<'_>>,
-) -> Markup {
+) -> Html {
     let &ListFilter { request, now, is_standalone, .. } = filter;
     let from = request.param("from").parse().unwrap_or(0).min(listed.len());
     let page = &listed[from..listed.len().min(from + PAGE_SIZE)];
@@ -478,7 +478,7 @@ fn table(
     }
 }
 
-fn empty_list(filter: &ListFilter<'_>, snapshot: &FindingSnapshot) -> Markup {
+fn empty_list(filter: &ListFilter<'_>, snapshot: &FindingSnapshot) -> Html {
     let request = filter.request;
     if filter.is_filtered() {
         let unfiltered = PageRequest { query: Default::default(), ..request.clone() };
@@ -503,7 +503,7 @@ fn table_row(
     row: Row<'_>,
     is_selected: bool,
     lanes: &Lanes,
-) -> Markup {
+) -> Html {
     let &ListFilter { request, now, is_standalone, .. } = filter;
     let first = row.first();
     let (_, last) = row.time_range();
@@ -572,7 +572,7 @@ impl TriageAction {
     }
 }
 
-fn bulk_actions(request: &PageRequest, is_standalone: bool) -> Markup {
+fn bulk_actions(request: &PageRequest, is_standalone: bool) -> Html {
     let can_write = request.can_write(Resource::Threats);
     let actions = TriageAction::available(is_standalone, request.param("view") == "closed");
 

@@ -10,7 +10,7 @@ use super::{Console, PageContent, PageRequest};
 use domain::Timestamp;
 use forecast::{Measure, Outlook};
 use formatting::{list, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use report::forecasting::{SETTLE_DELAY, SeriesForecast, notes, series_label, skill_note};
 use std::mem::discriminant;
 
@@ -52,7 +52,7 @@ pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
         all.iter().partition(|view| view.outlook.subject.measure.class().is_none());
     classes.sort_by_key(|view| std::cmp::Reverse(last_day_total(view.outlook)));
 
-    let mut left: Vec<Markup> =
+    let mut left: Vec<Html> =
         totals.iter().map(|view| large_chart(view, wall, slow_freshness(&cached, now))).collect();
     if left.is_empty() {
         let placeholder = match (&cached.value, &cached.error) {
@@ -71,7 +71,7 @@ pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
     PageContent { title: "Forecast".into(), class: "cluster forecast", head, left, right }
 }
 
-fn not_enough_data() -> Markup {
+fn not_enough_data() -> Html {
     let hint = html! {
         "Forecasts count the events of the last 13 weeks by their timestamps, including logs that \
          you send later. To forecast from a CSV file of counts, use "
@@ -134,7 +134,7 @@ fn day_total(all: &[SeriesView<'_>], measure: Measure) -> Option<(f64, f64)> {
     Some((expected, high.max(expected)))
 }
 
-fn head(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
+fn head(all: &[SeriesView<'_>], now: Timestamp) -> Html {
     let windows = || {
         all.iter().filter_map(|view| view.analysis.as_ref()).flat_map(|analysis| &analysis.critical)
     };
@@ -172,7 +172,7 @@ fn head(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
     }
 }
 
-fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Markup) -> Markup {
+fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Html) -> Html {
     let subject = &view.outlook.subject;
     let id = format!("forecast-{}", subject.to_string().replace(' ', "-"));
     let critical = view.analysis.as_ref().map_or(&[][..], |analysis| &analysis.critical[..]);
@@ -199,7 +199,7 @@ fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Markup) -> Markup {
 }
 
 /// Renders the critical windows, in which unusually high counts are likely.
-fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
+fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Html {
     let mut windows: Vec<_> = all
         .iter()
         .filter_map(|view| Some((view.outlook, view.analysis.as_ref()?)))
@@ -246,7 +246,7 @@ fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
     }
 }
 
-fn by_class(classes: &[&SeriesView<'_>], now: Timestamp) -> Markup {
+fn by_class(classes: &[&SeriesView<'_>], now: Timestamp) -> Html {
     html! {
         section.panel #classes aria-labelledby="classes-title" {
             header { h2 #classes-title { "By class" } span.more { "most active first" } }

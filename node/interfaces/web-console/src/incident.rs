@@ -30,7 +30,7 @@ use incident_service::SettledKey;
 use incidents::targets::ResponseTargets;
 use incidents::{ClosingReason, HistoryItem, IncidentRecord, TriageStatus};
 use loading::{Examples, Loaded};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -253,8 +253,8 @@ fn main_column(
     steps: &Loaded<AttackSteps>,
     history: &Loaded<Vec<HistoryItem>>,
     evidence: &[Evidence<'_>],
-    lead: Markup,
-) -> Vec<Markup> {
+    lead: Html,
+) -> Vec<Html> {
     let pins = annotations::pins(case, history);
     let history = triage::history(case, history);
     // An incident that an analyst opened has no detections to show.
@@ -275,7 +275,7 @@ async fn respond_panel(
     api: &Console,
     case: &Case<'_>,
     lead: Option<&ReplicatedFinding>,
-) -> Option<Markup> {
+) -> Option<Html> {
     let (cluster, lead) = api.findings().cluster().zip(lead)?;
     let id = lead.id.to_string();
     let entity = lead.entity.to_string();
@@ -326,7 +326,7 @@ fn not_found(request: &PageRequest, snapshot: &FindingSnapshot) -> PageContent {
     PageContent::single_column("Not found", head, Vec::new())
 }
 
-fn head(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
+fn head(case: &Case<'_>, targets: &ResponseTargets) -> Html {
     let summary = &case.incident.summary;
     let now = case.now;
     let length = summary.last_seen.since(summary.first_seen);
@@ -365,7 +365,7 @@ fn head(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
 }
 
 /// Renders the reasons for the incident's severity, and the figures that order equal ones.
-fn severity_reasons(incident: &IncidentRecord) -> Markup {
+fn severity_reasons(incident: &IncidentRecord) -> Html {
     let summary = &incident.summary;
     html! {
         details.lede #severity-reasons {
@@ -397,7 +397,7 @@ fn severity_reasons(incident: &IncidentRecord) -> Markup {
 }
 
 /// Says whether the incident is folded, and names its next response target.
-fn priority_notes(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
+fn priority_notes(case: &Case<'_>, targets: &ResponseTargets) -> Html {
     let now = case.now;
 
     html! {
@@ -448,7 +448,7 @@ pub fn overdue_mark(
     targets: &ResponseTargets,
     incident: &IncidentRecord,
     now: Timestamp,
-) -> Option<Markup> {
+) -> Option<Html> {
     let missed = targets.missed(incident, now)?;
     Some(html! {
         b.bad.overdue title={ "Due at " (formatting::time(missed.due_at)) } {
@@ -458,7 +458,7 @@ pub fn overdue_mark(
 }
 
 /// Renders a panel with a heading, and a remark beside it.
-fn panel(id: &str, title: &str, remark: &str, body: &Markup) -> Markup {
+fn panel(id: &str, title: &str, remark: &str, body: &Html) -> Html {
     html! {
         section.panel id=(id) aria-labelledby={ (id) "-title" } {
             header { h2 id={ (id) "-title" } { (title) } span.more { (remark) } }

@@ -16,7 +16,7 @@ use domain::{Filings, Severity};
 use formatting::{number, plural, severity_key};
 use incidents::IncidentRecord;
 use incidents::targets::ResponseTargets;
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::cmp::{Ordering, Reverse};
 use std::sync::Arc;
 
@@ -256,7 +256,7 @@ fn has_map(request: &PageRequest) -> bool {
 }
 
 /// Renders the search field, a chip for each severity among `incidents`, and the map's switch.
-fn filters(request: &PageRequest, incidents: &[&IncidentRecord]) -> Markup {
+fn filters(request: &PageRequest, incidents: &[&IncidentRecord]) -> Html {
     let chip = |severity: Severity| {
         let count =
             incidents.iter().filter(|incident| incident.summary.severity == severity).count();

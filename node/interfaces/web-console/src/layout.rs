@@ -11,14 +11,14 @@ use axum::http::header::{
 };
 use axum::http::{HeaderName, StatusCode, Uri};
 use axum::middleware::Next;
-use axum::response::{Html, IntoResponse, Redirect, Response};
+use axum::response::{IntoResponse, Redirect, Response};
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::control_log::tenants::GUEST_SUFFIX;
 use coordination::roles::Role;
 use formatting::number;
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
-const ICONS: PreEscaped<&str> = PreEscaped(include_str!("icons.svg"));
+const ICONS: Html = Html::from_already_escaped_const(include_str!("icons.svg"));
 
 const MAX_ERROR_BYTES: usize = 64 << 10;
 
@@ -120,14 +120,14 @@ fn menu_items(api: &Console, role: Role) -> impl Iterator<Item = &'static NavIte
 
 /// The parts of the navigation bar that change while a page is open.
 pub struct Indicators {
-    pub health: Markup,
+    pub health: Html,
     pub open_incidents: usize,
     pub pending_approvals: usize,
 }
 
 impl Indicators {
     /// Renders the count next to the page at `path`, if it has one.
-    fn badge(&self, path: &str) -> Option<Markup> {
+    fn badge(&self, path: &str) -> Option<Html> {
         let (id, count, meaning) = match path {
             "/incidents" => ("open-count", self.open_incidents, " open"),
             "/responses" => ("approval-count", self.pending_approvals, " awaiting approval"),
@@ -139,13 +139,13 @@ impl Indicators {
     }
 
     /// Returns the badges and the health mark as separate elements, for live updates.
-    pub fn fragments(&self) -> impl Iterator<Item = Markup> {
+    pub fn fragments(&self) -> impl Iterator<Item = Html> {
         NAV_ITEMS.iter().filter_map(|item| self.badge(item.path)).chain([self.health.clone()])
     }
 }
 
 /// Renders the navigation. Its menus are `details` elements, which need no script.
-fn navigation(api: &Console, request: &PageRequest, indicators: &Indicators) -> Markup {
+fn navigation(api: &Console, request: &PageRequest, indicators: &Indicators) -> Html {
     let items = || menu_items(api, request.role);
     let links = |menu: Option<Menu>| {
         html! {
@@ -175,7 +175,7 @@ fn navigation(api: &Console, request: &PageRequest, indicators: &Indicators) -> 
 }
 
 /// Renders the tenant's logo and name.
-pub(super) fn brand(api: &Console) -> Markup {
+pub(super) fn brand(api: &Console) -> Html {
     tenants::brand(api.tenant.as_deref(), &api.brand())
 }
 
@@ -190,7 +190,7 @@ fn theme(headers: &HeaderMap) -> Option<&'static str> {
     })
 }
 
-fn head(title: &str, extra: &Markup) -> Markup {
+fn head(title: &str, extra: &Html) -> Html {
     html! {
         head {
             meta charset="utf-8";
@@ -208,12 +208,13 @@ fn head(title: &str, extra: &Markup) -> Markup {
 const REFERRER: (HeaderName, &str) = (REFERRER_POLICY, "same-origin");
 
 /// Returns a page without the navigation bar that can submit forms.
-pub(super) fn bare_response(title: &str, headers: &HeaderMap, body: &Markup) -> Response {
-    ([REFERRER], Html(bare_page(title, headers, body).into_string())).into_response()
+pub(super) fn bare_response(title: &str, headers: &HeaderMap, body: &Html) -> Response {
+    ([REFERRER], axum::response::Html(bare_page(title, headers, body).into_string()))
+        .into_response()
 }
 
 /// Renders a page without the navigation bar, as for users that are not signed in.
-pub fn bare_page(title: &str, headers: &HeaderMap, body: &Markup) -> Markup {
+pub fn bare_page(title: &str, headers: &HeaderMap, body: &Html) -> Html {
     html! {
         (DOCTYPE)
         html lang="en" data-theme=[theme(headers)] { (head(title, &html! {})) body { (body) } }
@@ -238,7 +239,7 @@ fn error_page(status: StatusCode, title: &str, detail: &str, headers: &HeaderMap
             div.acts { a.btn.main href="/" { "Overview" } a.btn href="/search" { "Search" } }
         }
     };
-    (status, Html(bare_page(title, headers, &body).into_string())).into_response()
+    (status, axum::response::Html(bare_page(title, headers, &body).into_string())).into_response()
 }
 
 /// Redirects unauthenticated requests to the sign-in page and back, and renders other errors as
@@ -303,7 +304,7 @@ pub(super) fn page(
     };
 
     let policy = [(CONTENT_SECURITY_POLICY, policy)];
-    ([REFERRER], policy, Html(page.into_string())).into_response()
+    ([REFERRER], policy, axum::response::Html(page.into_string())).into_response()
 }
 
 fn top_bar(
@@ -311,7 +312,7 @@ fn top_bar(
     request: &PageRequest,
     caller: &AuthenticatedCaller,
     indicators: &Indicators,
-) -> Markup {
+) -> Html {
     // A guest is a user of the default tenant, where their account page is, too.
     let is_guest = api.tenant.is_some() && caller.name.ends_with(GUEST_SUFFIX);
     let title = api.brand().title;
@@ -339,7 +340,7 @@ fn top_bar(
     }
 }
 
-fn main(content: &PageContent) -> Markup {
+fn main(content: &PageContent) -> Html {
     html! {
         main #main {
             (content.head)
@@ -354,7 +355,7 @@ fn main(content: &PageContent) -> Markup {
 }
 
 /// Renders the toast that confirms the last action, with an undo button.
-fn toast(api: &Console, caller: &AuthenticatedCaller, uri: &Uri) -> Markup {
+fn toast(api: &Console, caller: &AuthenticatedCaller, uri: &Uri) -> Html {
     // An action redirects to a URL that ends with `done=TOKEN`.
     let address = uri.path_and_query().map_or("/", |all| all.as_str());
     let (back, token) = address.split_once("done=").unwrap_or((address, ""));
@@ -378,7 +379,7 @@ fn toast(api: &Console, caller: &AuthenticatedCaller, uri: &Uri) -> Markup {
 
 /// Renders the warning that this region is cut off from the quorum. It is always present but
 /// usually hidden, so that a live update can show it.
-pub(super) fn detached_banner(api: &Console) -> Markup {
+pub(super) fn detached_banner(api: &Console) -> Html {
     html! {
         div.lost #detached hidden[!api.control.is_detached()] role="status" {
             (icon("warn", ""))

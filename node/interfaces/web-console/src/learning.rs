@@ -8,12 +8,12 @@ use super::{Console, PageRequest};
 use admin::learning_output;
 use admin::learning_output::Description;
 use coordination::roles::Resource;
-use maud::{Markup, html};
+use maud::{Html, html};
 use model_service::retraining::cluster_state::LearningMode;
 use model_service::retraining::message::LearningStatus;
 
 /// Renders the panels. There are none in standalone mode.
-pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
+pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Html> {
     let Some(cluster) = api.findings().cluster() else { return Vec::new() };
     let (status, insights, devices) =
         tokio::join!(cluster.retraining_status(), cluster.insights(), cluster.new_devices());
@@ -65,7 +65,7 @@ pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
     vec![learning, drift, devices]
 }
 
-fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
+fn cycles(request: &PageRequest, status: &LearningStatus) -> Html {
     let can_write = request.can_write(Resource::Bundles);
     let state = &status.state;
     let modes = [
@@ -98,6 +98,6 @@ fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
     }
 }
 
-fn render_summary(Description { headline, details }: &Description) -> Markup {
+fn render_summary(Description { headline, details }: &Description) -> Html {
     html! { div { p { (headline) } @for line in details { p.soft { (line) } } } }
 }

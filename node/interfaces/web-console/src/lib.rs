@@ -82,7 +82,7 @@ use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::{Permission, Resource, Role};
 use domain::Text;
 use finding_cache::FindingCache;
-use maud::{Markup, html};
+use maud::{Html, html};
 use node_config::NodeConfig;
 use std::collections::BTreeMap;
 use std::ops::Deref;
@@ -201,18 +201,18 @@ struct PageContent {
     title: String,
     /// The CSS class that lays out the columns.
     class: &'static str,
-    head: Markup,
-    left: Vec<Markup>,
-    right: Vec<Markup>,
+    head: Html,
+    left: Vec<Html>,
+    right: Vec<Html>,
 }
 
 impl PageContent {
-    fn single_column(title: &str, head: Markup, panels: Vec<Markup>) -> Self {
+    fn single_column(title: &str, head: Html, panels: Vec<Html>) -> Self {
         Self { title: title.into(), class: "whole", head, left: panels, right: Vec::new() }
     }
 
     /// Returns the page to show when its data could not be loaded.
-    fn unavailable(title: &str, class: &'static str, heading: &str, error: Markup) -> Self {
+    fn unavailable(title: &str, class: &'static str, heading: &str, error: Html) -> Self {
         let head = html! { div.head #head { h1 { (heading) } } };
         Self { class, ..Self::single_column(title, head, vec![error]) }
     }

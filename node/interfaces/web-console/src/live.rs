@@ -12,7 +12,7 @@ use axum::response::{IntoResponse, Response};
 use coordination::control_log::access::AuthenticatedCaller;
 use domain::lock;
 use futures_util::stream;
-use maud::Markup;
+use maud::Html;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -74,7 +74,7 @@ fn collect_fragments(
         .chain(indicators.fragments())
         .chain(content.left)
         .chain(content.right);
-    Arc::new(all.map(Markup::into_string).collect())
+    Arc::new(all.map(Html::into_string).collect())
 }
 
 /// Re-renders a page for as long as it has viewers.

@@ -17,7 +17,7 @@ use coordination::rollout::limits::{
     MAX_EXTRA_MISSING_RATE, MAX_SLOWDOWN, MIN_TOLERATED_ALARM_RATE, SLOW_MICROS,
 };
 use formatting::{number, plural, truncate, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use model_service::rollout::describe_evidence;
 use model_service::rollout::message::{BundleView, RolloutStage, RolloutStatus};
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,7 +58,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     PageContent { title: "Models".into(), class: "models", head, left, right }
 }
 
-fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Markup {
+fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Html {
     let headline = match (trial, rollouts.latest.active) {
         (Some((version, bundle)), _) => match &bundle.region {
             Some(region) => format!("Bundle {version} is on trial in region {region} (canary)"),
@@ -93,7 +93,7 @@ fn head(rollouts: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Markup {
     }
 }
 
-fn bundles(rollouts: &Rollouts, selected: Option<u64>, fresh: &Markup) -> Markup {
+fn bundles(rollouts: &Rollouts, selected: Option<u64>, fresh: &Html) -> Html {
     html! {
         section.panel #bundles aria-labelledby="ladder-title" {
             header {
@@ -126,7 +126,7 @@ fn bundles(rollouts: &Rollouts, selected: Option<u64>, fresh: &Markup) -> Markup
     }
 }
 
-fn bundle_row(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
+fn bundle_row(version: u64, bundle: &BundleView, is_chosen: bool) -> Html {
     // Keep the last step of each kind, since a bundle can be rolled back and promoted again.
     let done: BTreeMap<&str, &str> =
         bundle.steps.iter().map(|(step, evidence)| (&**step, &**evidence)).collect();
@@ -195,7 +195,7 @@ fn total_comparisons(version: u64, rollouts: &Rollouts) -> PairedCounts {
 
 /// Renders a measurement against its limit. `part` is the fraction of the limit that it reaches.
 /// The limit is marked at 95% of the bar, so that an excess is visible.
-fn gauge(name: &str, value: String, part: f64, limit: String) -> Markup {
+fn gauge(name: &str, value: String, part: f64, limit: String) -> Html {
     html! {
         tr {
             th scope="row" { (name) } td.r { b { (value) } }
@@ -206,7 +206,7 @@ fn gauge(name: &str, value: String, part: f64, limit: String) -> Markup {
 }
 
 /// Renders the three measurements by which a bundle is rolled back.
-fn gauges(pairs: &PairedCounts) -> Markup {
+fn gauges(pairs: &PairedCounts) -> Html {
     // `lacking` counts the events that miss a detector's score, and `micros` the scoring time, with
     // this bundle. `lacked` and `took` are the same for the current models.
     let share = |some: u64| some as f64 / pairs.rows.max(1) as f64;
@@ -239,7 +239,7 @@ fn gauges(pairs: &PairedCounts) -> Markup {
     }
 }
 
-fn evidence(version: u64, rollouts: &Rollouts, fresh: &Markup) -> Markup {
+fn evidence(version: u64, rollouts: &Rollouts, fresh: &Html) -> Html {
     let pairs = total_comparisons(version, rollouts);
     html! {
         section.panel #evidence aria-labelledby="evidence-title" {
@@ -278,7 +278,7 @@ fn evidence(version: u64, rollouts: &Rollouts, fresh: &Markup) -> Markup {
     }
 }
 
-fn usage_panel(rollouts: &Rollouts, fresh: &Markup) -> Markup {
+fn usage_panel(rollouts: &Rollouts, fresh: &Html) -> Html {
     let mut regions: BTreeMap<&str, Vec<&RolloutStatus>> = BTreeMap::new();
     for status in rollouts.nodes.values().flatten() {
         regions.entry(&status.region).or_default().push(status);
@@ -371,7 +371,7 @@ fn steps_panel(
     version: u64,
     bundle: &BundleView,
     rollouts: &Rollouts,
-) -> Markup {
+) -> Html {
     let steps = available_steps(bundle, rollouts);
     let selected = steps.iter().find(|offered| offered.stage == request.param("step"));
     let can_write = request.can_write(Resource::Bundles);

@@ -6,7 +6,7 @@ use admin::{Error, Gathered};
 use coordination::roles::Resource;
 use domain::Severity;
 use formatting::{plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use notify::message::{ChannelView, DeliveryLogEntry, DeliveryOutcome};
 use pipeline::findings::view::severity_name;
 
@@ -61,7 +61,7 @@ fn delivery_error(channel: &ChannelView) -> Option<&str> {
     channel.status.as_ref()?.problem.as_deref()
 }
 
-fn list(request: &PageRequest, channels: Result<Gathered<Vec<ChannelView>>, Error>) -> Markup {
+fn list(request: &PageRequest, channels: Result<Gathered<Vec<ChannelView>>, Error>) -> Html {
     let all = match channels {
         Ok(gathered) => gathered.found,
         Err(error) => return error_panel("targets", Some(&error.to_string())),
@@ -91,7 +91,7 @@ fn list(request: &PageRequest, channels: Result<Gathered<Vec<ChannelView>>, Erro
     }
 }
 
-fn row(request: &PageRequest, channel: &ChannelView) -> Markup {
+fn row(request: &PageRequest, channel: &ChannelView) -> Html {
     let can_write = request.can_write(Resource::Playbooks);
     let status = channel.status.clone().unwrap_or_default();
     let min_severity = channel.filter.severity.map_or_else(|| "all".into(), severity_name);
@@ -137,7 +137,7 @@ fn row(request: &PageRequest, channel: &ChannelView) -> Markup {
     }
 }
 
-fn delivery_log(messages: Result<Gathered<Vec<DeliveryLogEntry>>, Error>) -> Markup {
+fn delivery_log(messages: Result<Gathered<Vec<DeliveryLogEntry>>, Error>) -> Html {
     let all = match messages {
         Ok(gathered) => gathered.found,
         Err(error) => return error_panel("sent", Some(&error.to_string())),
@@ -173,7 +173,7 @@ fn delivery_log(messages: Result<Gathered<Vec<DeliveryLogEntry>>, Error>) -> Mar
     }
 }
 
-fn add_form(request: &PageRequest) -> Markup {
+fn add_form(request: &PageRequest) -> Html {
     let can_write = request.can_write(Resource::Playbooks);
     html! {
         section.panel #add aria-labelledby="add-title" {
@@ -222,7 +222,7 @@ fn add_form(request: &PageRequest) -> Markup {
     }
 }
 
-fn subscription_form(request: &PageRequest) -> Markup {
+fn subscription_form(request: &PageRequest) -> Html {
     let can_write = request.can_write(Resource::Playbooks);
     html! {
         section.panel #subscribe aria-labelledby="subscribe-title" {

@@ -15,7 +15,7 @@ use crate::{Console, PageRequest};
 use coordination::roles::Resource;
 use formatting::{list, number, plural, visible};
 use instructions::Step;
-use maud::{Markup, html};
+use maud::{Html, html};
 use node_health::source_monitor::SourceList;
 use std::time::Duration;
 use tokio::time::timeout;
@@ -27,7 +27,7 @@ const MAX_SOURCES: usize = 5;
 const LOAD_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Renders all three panels as one fragment.
-pub async fn panels(api: &Console, request: &PageRequest) -> Markup {
+pub async fn panels(api: &Console, request: &PageRequest) -> Html {
     let (sources, coverage) = tokio::join!(
         timeout(LOAD_TIMEOUT, api.log_sources()),
         timeout(LOAD_TIMEOUT, api.log_coverage())
@@ -53,18 +53,18 @@ pub async fn panels(api: &Console, request: &PageRequest) -> Markup {
 }
 
 /// Renders the panel of the logs to connect next.
-pub async fn connect_panel(api: &Console, request: &PageRequest) -> Markup {
+pub async fn connect_panel(api: &Console, request: &PageRequest) -> Html {
     match timeout(LOAD_TIMEOUT, api.log_coverage()).await {
         Ok(coverage) => suggestions(api.listeners.as_ref(), request, &coverage),
         Err(_) => loading("connect"),
     }
 }
 
-fn loading(id: &str) -> Markup {
+fn loading(id: &str) -> Html {
     html! { section.panel id=(id) { p.empty { "Checking which logs arrive…" } } }
 }
 
-fn arriving(cached: &Cached<SourceList>, now: Duration) -> Markup {
+fn arriving(cached: &Cached<SourceList>, now: Duration) -> Html {
     let Some(all) = &cached.value else { return error_panel("arriving", cached.error.as_deref()) };
     let more = all.sources.len().saturating_sub(MAX_SOURCES) as u64;
     let unreachable: Vec<String> = all.missing.keys().cloned().collect();
@@ -103,7 +103,7 @@ fn arriving(cached: &Cached<SourceList>, now: Duration) -> Markup {
     }
 }
 
-fn detectable(coverage: &LogCoverage, fresh: &Markup) -> Markup {
+fn detectable(coverage: &LogCoverage, fresh: &Html) -> Html {
     let total = coverage.total;
     html! {
         section.panel #detectable aria-labelledby="detectable-title" {
@@ -142,7 +142,7 @@ fn suggestions(
     listeners: Option<&Listeners>,
     request: &PageRequest,
     cached: &Cached<LogCoverage>,
-) -> Markup {
+) -> Html {
     let Some(coverage) = &cached.value else {
         return error_panel("connect", cached.error.as_deref());
     };
@@ -189,14 +189,14 @@ fn suggestions(
     }
 }
 
-fn benefit(suggestion: &Suggestion) -> Markup {
+fn benefit(suggestion: &Suggestion) -> Html {
     html! {
         b { (suggestion.family.name) } " " span.soft { (suggestion.family.reveals) } " "
         span.tag { "up to " (plural(suggestion.added_rules, "more rule", "more rules")) }
     }
 }
 
-fn steps(all: &[Step]) -> Markup {
+fn steps(all: &[Step]) -> Html {
     html! {
         ol {
             @for step in all {

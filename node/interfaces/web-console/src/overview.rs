@@ -18,7 +18,7 @@ use coordination::roles::Resource;
 use domain::Timestamp;
 use forecast::{Measure, Outlook};
 use formatting::{number, plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use report::summary::describe_open;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -122,7 +122,7 @@ fn head(
     survey: &Cached<ClusterSurvey>,
     stage: Stage,
     size: ClusterSize,
-) -> Markup {
+) -> Html {
     let headline = match queue.total() as u64 {
         0 if stage == Stage::Onboarding => "No incidents yet".to_owned(),
         0 => "Nothing needs attention".to_owned(),
@@ -171,7 +171,7 @@ fn head(
     }
 }
 
-fn summary(regions: &RegionsStatus, size: ClusterSize) -> Markup {
+fn summary(regions: &RegionsStatus, size: ClusterSize) -> Html {
     let not_serving = failing_regions(regions, |region| region.serving);
     html! {
         @match (not_serving.is_empty(), size.has_several_regions) {
@@ -239,7 +239,7 @@ fn events(
     outlooks: &Cached<MeasuredForecasts>,
     now: Duration,
     wall: Timestamp,
-) -> Markup {
+) -> Html {
     let sum = |field: fn(&NodeRate) -> f64| rates.values().map(field).sum::<f64>().round() as u64;
     let format_rate = |value: u64| if rates.is_empty() { "–".to_owned() } else { number(value) };
     let all = actors
@@ -277,7 +277,7 @@ fn events(
 }
 
 /// Renders a square per node, filled if the node is reachable.
-fn squares(region: &admin::RegionStatus) -> Markup {
+fn squares(region: &admin::RegionStatus) -> Html {
     let width = region.nodes.len() * 11;
     let healthy = region.nodes.values().filter(|node| node.reachable).count();
     html! {
@@ -295,7 +295,7 @@ fn regions(
     survey: &Cached<ClusterSurvey>,
     rates: &BTreeMap<String, NodeRate>,
     now: Duration,
-) -> Markup {
+) -> Html {
     let rate = |region: &admin::RegionStatus| {
         let all = region.nodes.keys().filter_map(|name| Some(rates.get(name)?.events));
         all.sum::<f64>().round() as u64
@@ -335,7 +335,7 @@ fn regions(
     }
 }
 
-fn recent_changes(api: &Console, now: Timestamp) -> Markup {
+fn recent_changes(api: &Console, now: Timestamp) -> Html {
     let last = api.control.read(|log| {
         let (_, entries) =
             log.audit().after(log.audit().count().saturating_sub(MAX_CHANGES as u64));

@@ -4,7 +4,7 @@ use super::widgets::{error_panel, url_encode};
 use super::{Console, PageContent, PageRequest};
 use coordination::control_log::PARSERS_DOCUMENT;
 use formatting::{plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use parsers::{Parser, Parsers};
 use pipeline::adapters::parsers::ParserStore;
 
@@ -66,7 +66,7 @@ fn list(store: &ParserStore) -> PageContent {
     PageContent::single_column("Parsers", head, vec![table])
 }
 
-fn row(name: &str, description: &str) -> Markup {
+fn row(name: &str, description: &str) -> Html {
     html! {
         tr {
             th scope="row" { a href={ "/parsers?name=" (url_encode(name)) } { (visible(name)) } }

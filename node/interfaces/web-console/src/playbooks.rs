@@ -7,7 +7,7 @@ use super::{Console, PageContent, PageRequest};
 use admin::Rollouts;
 use coordination::roles::Resource;
 use formatting::{plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use model_service::rollout::message::PlaybookView;
 use response_service::message::{OutlineStep, PlaybookOutline};
 
@@ -40,7 +40,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     PageContent::single_column("Playbooks", head, vec![list, identity::panel(request)])
 }
 
-fn list(request: &PageRequest, rollouts: &Rollouts, fresh: &Markup) -> Markup {
+fn list(request: &PageRequest, rollouts: &Rollouts, fresh: &Html) -> Html {
     let known = &rollouts.latest.playbooks;
     html! {
         section.panel #playbooks aria-labelledby="playbooks-title" {
@@ -70,7 +70,7 @@ fn list(request: &PageRequest, rollouts: &Rollouts, fresh: &Markup) -> Markup {
     }
 }
 
-fn row(request: &PageRequest, name: &str, playbook: &PlaybookView) -> Markup {
+fn row(request: &PageRequest, name: &str, playbook: &PlaybookView) -> Html {
     let can_write = request.can_write(Resource::Playbooks);
     let others =
         || playbook.versions.keys().rev().filter(|version| playbook.active != Some(**version));
@@ -137,7 +137,7 @@ fn content(name: &str, outline: Result<PlaybookOutline, admin::Error>) -> PageCo
     PageContent::single_column(&visible(name), head, vec![steps])
 }
 
-fn step(steps: &[OutlineStep], index: usize) -> Markup {
+fn step(steps: &[OutlineStep], index: usize) -> Html {
     let step = &steps[index];
     html! {
         li {

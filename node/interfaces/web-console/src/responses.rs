@@ -18,7 +18,7 @@ use coordination::roles::{Permission, Resource, Role};
 use domain::Timestamp;
 use formatting::{plural, visible};
 use futures_util::future::join_all;
-use maud::{Markup, html};
+use maud::{Html, html};
 use response_service::message::{
     AnswerKind, RunDetail, RunEffectSummary, RunQuestion, RunState, RunSummary,
 };
@@ -113,7 +113,7 @@ fn count_in_effect(api: &Console, now: Timestamp) -> u64 {
     count.unwrap_or_default() as u64
 }
 
-fn head(request: &PageRequest, headline: &str) -> Markup {
+fn head(request: &PageRequest, headline: &str) -> Html {
     let can_write = request.can_write(Resource::Approvals);
     html! {
         div.head #head {
@@ -146,7 +146,7 @@ fn head(request: &PageRequest, headline: &str) -> Markup {
 }
 
 /// Names the roles that may do what the viewer's role cannot.
-fn role_hint(request: &PageRequest, task: &str) -> Markup {
+fn role_hint(request: &PageRequest, task: &str) -> Html {
     let able =
         Role::ALL.iter().filter(|(role, ..)| role.allows(Permission::Write(Resource::Approvals)));
     let names: Vec<&str> = able.map(|(_, name, _)| *name).collect();
@@ -163,7 +163,7 @@ fn parse_time(text: &str) -> Option<Timestamp> {
 }
 
 /// Renders a time from the response service in its short form.
-fn clock(text: &str, now: Timestamp) -> Markup {
+fn clock(text: &str, now: Timestamp) -> Html {
     parse_time(text).map_or_else(|| html! { (text) }, |at| time_tag(at, now))
 }
 
@@ -174,7 +174,7 @@ fn approval(
     question: &RunQuestion,
     findings: Option<&FindingSnapshot>,
     now: Timestamp,
-) -> Markup {
+) -> Html {
     let id = &run.summary.id;
     let can_write = request.can_write(Resource::Approvals);
     let left = parse_time(&question.deadline).map_or(0.0, |at| at.since(now).max(0.0));
@@ -227,7 +227,7 @@ fn approval(
 }
 
 /// Renders the finding for which a run was started, and that finding's incident.
-fn evidence(run: &RunSummary, findings: Option<&FindingSnapshot>, now: Timestamp) -> Markup {
+fn evidence(run: &RunSummary, findings: Option<&FindingSnapshot>, now: Timestamp) -> Html {
     let Some(id) = &run.finding else {
         return html! { p { (visible(&run.by)) " started this run without a finding." } };
     };
@@ -279,7 +279,7 @@ fn evidence(run: &RunSummary, findings: Option<&FindingSnapshot>, now: Timestamp
     }
 }
 
-fn consequences(run: &RunDetail, question: &RunQuestion) -> Markup {
+fn consequences(run: &RunDetail, question: &RunQuestion) -> Html {
     let RunSummary { id, playbook, version, by, .. } = &run.summary;
     let lines = |all: &[String]| html! { ul { @for line in all { li { (visible(line)) } } } };
     html! {
@@ -318,7 +318,7 @@ fn consequences(run: &RunDetail, question: &RunQuestion) -> Markup {
 }
 
 /// Renders who answered the run's questions and who undid it.
-fn history(run: &RunDetail, now: Timestamp) -> Markup {
+fn history(run: &RunDetail, now: Timestamp) -> Html {
     html! {
         @if !run.decisions.is_empty() || run.summary.undo.is_some() {
             ul.decisions {
@@ -346,7 +346,7 @@ fn list(
     details: &[RunDetail],
     others: &[&RunSummary],
     now: Timestamp,
-) -> Markup {
+) -> Html {
     let is_selected = !request.param("run").is_empty();
     html! {
         section.panel #runs aria-labelledby="runs-title" {
@@ -398,7 +398,7 @@ fn status(run: &RunSummary) -> String {
     }
 }
 
-fn title(run: &RunSummary) -> Markup {
+fn title(run: &RunSummary) -> Html {
     html! {
         a href=(link(&run.id)) { b { (visible(&run.playbook)) } }
         @if let Some(finding) = &run.finding {
@@ -410,7 +410,7 @@ fn title(run: &RunSummary) -> Markup {
     }
 }
 
-fn status_line(run: &RunSummary) -> Markup {
+fn status_line(run: &RunSummary) -> Html {
     html! {
         "· " (visible(&status(run))) " "
         span.soft {
@@ -420,7 +420,7 @@ fn status_line(run: &RunSummary) -> Markup {
     }
 }
 
-fn effect(effect: &RunEffectSummary, now: Timestamp) -> Markup {
+fn effect(effect: &RunEffectSummary, now: Timestamp) -> Html {
     let description = visible(&effect.description);
     let has_expired = |until: &str| parse_time(until).is_some_and(|at| at <= now);
     html! {
@@ -437,7 +437,7 @@ fn effect(effect: &RunEffectSummary, now: Timestamp) -> Markup {
     }
 }
 
-fn run_details(request: &PageRequest, run: &RunDetail, now: Timestamp) -> Markup {
+fn run_details(request: &PageRequest, run: &RunDetail, now: Timestamp) -> Html {
     let summary = &run.summary;
     let can_write = request.can_write(Resource::Approvals);
 

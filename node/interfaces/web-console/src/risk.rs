@@ -3,12 +3,12 @@
 use super::widgets::{error_panel, risk as view};
 use super::{Console, PageContent, PageRequest};
 use incident_service::RiskQuery;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 const MAX_RANKED: u16 = 50;
 
 /// Renders the risk of the host or account that the request names, if any.
-pub async fn details(api: &Console, request: &PageRequest) -> Option<Markup> {
+pub async fn details(api: &Console, request: &PageRequest) -> Option<Html> {
     let (name, is_account) = match (request.param("host"), request.param("account")) {
         ("", "") => return None,
         ("", name) => (name.into(), Some(true)),

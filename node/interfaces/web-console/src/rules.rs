@@ -17,7 +17,7 @@ use admin::label_of;
 use admin::rules::{BUILT_IN, Rule, RuleCatalog, revision};
 use domain::{Classification, Severity, technique};
 use formatting::{number, percent, plural, severity_key, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::json;
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
@@ -39,7 +39,7 @@ struct Hits {
 }
 
 impl Hits {
-    fn false_positive_share(self) -> Markup {
+    fn false_positive_share(self) -> Html {
         html! {
             (percent(self.false_positives, self.labelled))
             @if self.labelled > 0 { " " span.soft { "of " (number(self.labelled)) " labelled" } }
@@ -105,7 +105,7 @@ fn unavailable(error: &str) -> PageContent {
     PageContent::unavailable("Rules", "whole", "Rules", error_panel("rule-list", Some(error)))
 }
 
-fn head(title: &str, lede: &str, is_matrix: bool) -> Markup {
+fn head(title: &str, lede: &str, is_matrix: bool) -> Html {
     html! {
         div.head #head {
             div { h1 { (title) } p.lede { (super::widgets::with_code_spans(lede)) } }
@@ -119,7 +119,7 @@ fn head(title: &str, lede: &str, is_matrix: bool) -> Markup {
     }
 }
 
-fn filter_form(request: &PageRequest, catalog: &RuleCatalog) -> Markup {
+fn filter_form(request: &PageRequest, catalog: &RuleCatalog) -> Html {
     let select = |name: &str, label: &str, options: &[(&str, &str)]| {
         html! {
             label.field {
@@ -187,7 +187,7 @@ fn is_selected(rule: &Rule, request: &PageRequest) -> bool {
         && rule.matches(request.param("q"))
 }
 
-async fn list(api: &Console, request: &PageRequest, catalog: &RuleCatalog) -> Markup {
+async fn list(api: &Console, request: &PageRequest, catalog: &RuleCatalog) -> Html {
     let rules: Vec<&Rule> =
         catalog.rules.iter().filter(|rule| is_selected(rule, request)).collect();
     let mut rows: Vec<(&Rule, Hits)> = match count_hits(api, &rules).await {
@@ -242,7 +242,7 @@ async fn list(api: &Console, request: &PageRequest, catalog: &RuleCatalog) -> Ma
     }
 }
 
-fn row(rule: &Rule, hits: Hits) -> Markup {
+fn row(rule: &Rule, hits: Hits) -> Html {
     let technique = rule.technique.as_deref().unwrap_or_default();
     html! {
         tr id={ "rule-" (url_encode(&rule.id)) } tabindex="-1" data-row {
@@ -258,7 +258,7 @@ fn row(rule: &Rule, hits: Hits) -> Markup {
     }
 }
 
-fn tags(rule: &Rule) -> Markup {
+fn tags(rule: &Rule) -> Html {
     html! {
         @if !rule.enabled { " " span.tag.rule-off { (icon("off", "")) "Disabled" } }
         @if rule.edited { " " span.tag { "Edited" } }

@@ -6,14 +6,14 @@ use super::widgets::{error_panel, url_encode};
 use super::{Console, PageRequest};
 use coordination::roles::Resource;
 use formatting::visible;
-use maud::{Markup, html};
+use maud::{Html, html};
 use search::SearchRequest;
 use serde_json::{Value, json};
 
 const UNAVAILABLE: &str = "the saved searches are unavailable on this node";
 
 /// Lists the saved searches, and offers to save the `current` one.
-pub fn panel(api: &Console, request: &PageRequest, current: Option<&SearchRequest>) -> Markup {
+pub fn panel(api: &Console, request: &PageRequest, current: Option<&SearchRequest>) -> Html {
     let Ok(all) = api.saved_searches() else { return error_panel("saved", Some(UNAVAILABLE)) };
     let can_write = request.can_write(Resource::Threats);
     let back = current.map_or("/events".into(), |search| url("/events", search));

@@ -10,7 +10,7 @@ use actor_admin::message::NodeActors;
 use admin::query::Query;
 use coordination::directives::RegionDirective;
 use formatting::{plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The result limit per kind, followed by the overall limit. The individual pages list the rest.
 const MAX_PER_KIND: usize = 6;
@@ -93,7 +93,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 }
 
 /// Renders the results, and the `problem` that prevented a search of the findings.
-fn results(found: &[SearchResult], query: &str, problem: Option<Markup>) -> Markup {
+fn results(found: &[SearchResult], query: &str, problem: Option<Html>) -> Html {
     html! {
         section.panel #results aria-label="Results" {
             ul.found {

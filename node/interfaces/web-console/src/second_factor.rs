@@ -15,7 +15,7 @@ use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Redirect, Response};
 use coordination::control_log::access::AuthenticatedCaller;
 use formatting::plural;
-use maud::{Markup, html};
+use maud::{Html, html};
 use qrcodegen::{QrCode, QrCodeEcc};
 use serde_json::{Value, json};
 use std::fmt::Write as _;
@@ -81,7 +81,7 @@ pub fn key_page(
 }
 
 /// Renders a QR code in black on white, whatever the theme. It is empty if the text is too long.
-fn qr_code(text: &str) -> Markup {
+fn qr_code(text: &str) -> Html {
     let Ok(code) = QrCode::encode_text(text, QrCodeEcc::Medium) else { return html! {} };
     let mut path = String::new();
     for y in 0..code.size() {
@@ -101,7 +101,7 @@ fn qr_code(text: &str) -> Markup {
     }
 }
 
-pub fn code_field(label: &str, is_required: bool) -> Markup {
+pub fn code_field(label: &str, is_required: bool) -> Html {
     html! {
         label.field {
             span { (label) }
@@ -130,7 +130,7 @@ pub fn recovery_page(api: &Console, headers: &HeaderMap, codes: &Value) -> Respo
 }
 
 /// Renders the panel of the account page.
-pub fn panel(api: &Console, user: &str) -> Markup {
+pub fn panel(api: &Console, user: &str) -> Html {
     html! {
         section.panel #second-factor aria-labelledby="second-factor-title" {
             header { h2 #second-factor-title { "Second factor" } }
@@ -161,7 +161,7 @@ pub fn plan_removal(form: &Form) -> ActionPlan {
 }
 
 /// Renders the panel of the Users page, in which an administrator sets the rule.
-pub fn policy_panel(is_required: bool) -> Markup {
+pub fn policy_panel(is_required: bool) -> Html {
     let (state, button) = if is_required {
         ("Users with a password must have a second factor.", "Make optional")
     } else {

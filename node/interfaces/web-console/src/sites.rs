@@ -9,7 +9,7 @@ use super::{Console, PageContent, PageRequest};
 use admin::{IDENTITY_SITE, SiteStatus, SitesStatus};
 use coordination::roles::Resource;
 use formatting::{list, number, plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeSet;
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
@@ -31,7 +31,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     }
 }
 
-fn head(status: &SitesStatus) -> Markup {
+fn head(status: &SitesStatus) -> Html {
     let names = |is_selected: fn(&SiteStatus) -> bool| -> Vec<String> {
         status
             .sites
@@ -69,7 +69,7 @@ fn networks(site: &SiteStatus) -> String {
     site.networks.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
-fn sites(status: &SitesStatus, fresh: &Markup) -> Markup {
+fn sites(status: &SitesStatus, fresh: &Html) -> Html {
     html! {
         section.panel #sites aria-labelledby="sites-title" {
             header {
@@ -116,7 +116,7 @@ fn sites(status: &SitesStatus, fresh: &Markup) -> Markup {
     }
 }
 
-fn nodes(status: &SitesStatus, fresh: &Markup) -> Markup {
+fn nodes(status: &SitesStatus, fresh: &Html) -> Html {
     html! {
         section.panel #load aria-labelledby="load-title" {
             header { h2 #load-title { "Load" } span.more { "over the last minute" } (fresh) }
@@ -159,7 +159,7 @@ fn nodes(status: &SitesStatus, fresh: &Markup) -> Markup {
     }
 }
 
-fn text_field(label: &str, name: &str, value: &str, example: &str) -> Markup {
+fn text_field(label: &str, name: &str, value: &str, example: &str) -> Html {
     html! {
         label.field { span { (label) } input name=(name) value=(value) placeholder=(example); }
     }
@@ -167,7 +167,7 @@ fn text_field(label: &str, name: &str, value: &str, example: &str) -> Markup {
 
 const FAILOVER_LABEL: &str = "Failover regions: any, none or a list";
 
-fn add_form(request: &PageRequest, status: &SitesStatus) -> Markup {
+fn add_form(request: &PageRequest, status: &SitesStatus) -> Html {
     let regions: BTreeSet<_> = status.nodes.values().map(|node| &node.region).collect();
     // A new site can take some networks from a parent. That cannot be such a division itself, nor
     // the identity site, which only tracks the accounts of the other sites.
@@ -211,12 +211,7 @@ fn add_form(request: &PageRequest, status: &SitesStatus) -> Markup {
     }
 }
 
-fn edit_forms(
-    request: &PageRequest,
-    status: &SitesStatus,
-    name: &str,
-    site: &SiteStatus,
-) -> Markup {
+fn edit_forms(request: &PageRequest, status: &SitesStatus, name: &str, site: &SiteStatus) -> Html {
     let can_change = request.can_write(Resource::Members);
     let can_move = request.can_write(Resource::Regions);
     let hidden = |act: &str| {

@@ -16,7 +16,7 @@ use super::widgets::{
 use super::{Console, PageContent, PageRequest, onboarding};
 use coordination::roles::Resource;
 use formatting::{list, number, percent, plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use node_health::source_monitor::{SourceList, SourceState, SourceStatus};
 use serde_json::Value;
 use std::time::Duration;
@@ -61,7 +61,7 @@ pub fn plan(form: &Form) -> ActionPlan {
         .confirmed_by("Source dismissed. It returns if it sends again")
 }
 
-fn head(all: &SourceList) -> Markup {
+fn head(all: &SourceList) -> Html {
     let count = |state| all.sources.iter().filter(|source| source.state == state).count() as u64;
     let sources = |count| plural(count, "source is", "sources are");
     let headline = match [SourceState::Silent, SourceState::Degraded].map(count) {
@@ -97,7 +97,7 @@ fn head(all: &SourceList) -> Markup {
 }
 
 /// Renders one page of the sources that match the filter `q`. `fresh` shows the age of the data.
-fn table(request: &PageRequest, all: &SourceList, fresh: &Markup) -> Markup {
+fn table(request: &PageRequest, all: &SourceList, fresh: &Html) -> Html {
     let wanted = request.param("q").trim().to_lowercase();
     let is_wanted = |source: &&SourceStatus| {
         [&source.name, &source.sender].iter().any(|name| name.to_lowercase().contains(&wanted))
@@ -160,7 +160,7 @@ fn seconds(secs: u64) -> String {
     coarse_duration(Duration::from_secs(secs))
 }
 
-fn row(request: &PageRequest, source: &SourceStatus, back: &str) -> Markup {
+fn row(request: &PageRequest, source: &SourceStatus, back: &str) -> Html {
     let rate = match source.rate {
         rate if rate == 0.0 || rate >= 10.0 => number(rate.round() as u64),
         // A source that sends anything at all must not show as 0.00.

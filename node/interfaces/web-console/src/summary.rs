@@ -6,7 +6,7 @@ use super::widgets::{error_panel, incident_url, severity_tag, time_tag};
 use super::{Console, PageContent, PageRequest};
 use domain::Timestamp;
 use formatting::{plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use report::summary::{Overview, Summary, SummaryInputs};
 
 /// The selectable periods in days, followed by the default.
@@ -41,7 +41,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     PageContent::single_column("Summary", head(&summary, days), panels)
 }
 
-fn head(summary: &Summary, days: u16) -> Markup {
+fn head(summary: &Summary, days: u16) -> Html {
     html! {
         div.head #head {
             div {
@@ -63,7 +63,7 @@ fn head(summary: &Summary, days: u16) -> Markup {
     }
 }
 
-fn top_incidents(overview: &Overview, now: Timestamp) -> Markup {
+fn top_incidents(overview: &Overview, now: Timestamp) -> Html {
     html! {
         section.panel #worst aria-labelledby="worst-title" {
             header {

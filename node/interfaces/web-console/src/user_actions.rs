@@ -7,7 +7,7 @@ use super::widgets::url_encode;
 use axum::http::header::{HOST, HeaderMap, ORIGIN};
 use axum::response::Response;
 use formatting::visible;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::{Value, json};
 
 /// Returns the name of the selected user, or else the name that was typed.
@@ -116,7 +116,7 @@ pub fn signing_secret_page(
     bare_response(title, headers, &secret_panel(api, title, secret, &footer))
 }
 
-fn secret_panel(api: &Console, title: &str, secret: &str, footer: &Markup) -> Markup {
+fn secret_panel(api: &Console, title: &str, secret: &str, footer: &Html) -> Html {
     html! {
         main.narrow {
             p.brand { (brand(api)) }

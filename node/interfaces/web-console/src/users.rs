@@ -17,7 +17,7 @@ use coordination::control_log::access::{AccessToken, TokenId, TokenKind, User};
 use coordination::roles::{Resource, Role};
 use domain::{Text, Timestamp};
 use formatting::{plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeSet;
 
 /// The inputs of the page's panels.
@@ -80,7 +80,7 @@ impl UsersView<'_> {
         all
     }
 
-    fn user_list(&self) -> Markup {
+    fn user_list(&self) -> Html {
         let users = self.log.access().users();
         html! {
             section.panel #users aria-labelledby="users-title" {
@@ -115,7 +115,7 @@ impl UsersView<'_> {
         }
     }
 
-    fn token_list(&self, kind: TokenKind, tokens: &[(&TokenId, &AccessToken)]) -> Markup {
+    fn token_list(&self, kind: TokenKind, tokens: &[(&TokenId, &AccessToken)]) -> Html {
         let (id, title) = match kind {
             TokenKind::Key => ("keys", "API keys"),
             _ => ("invitations", "Pending invitations"),
@@ -138,7 +138,7 @@ impl UsersView<'_> {
         }
     }
 
-    fn token_row(&self, id: &TokenId, token: &AccessToken) -> Markup {
+    fn token_row(&self, id: &TokenId, token: &AccessToken) -> Html {
         let scopes = self.log.region_scopes();
         let name = visible(&token.name);
         // A link for an existing user grants that user's access, whatever the link says.
@@ -173,7 +173,7 @@ impl UsersView<'_> {
         }
     }
 
-    fn edit_panel(&self, name: &str) -> Markup {
+    fn edit_panel(&self, name: &str) -> Html {
         let Some(user) = self.log.access().users().get(name) else {
             return html! { div #edit-user hidden {} };
         };
@@ -227,7 +227,7 @@ impl UsersView<'_> {
         }
     }
 
-    fn invite(&self) -> Markup {
+    fn invite(&self) -> Html {
         html! {
             section.panel #invite aria-labelledby="invite-title" {
                 header { h2 #invite-title { "Invite a user" } }
@@ -241,7 +241,7 @@ impl UsersView<'_> {
         }
     }
 
-    fn new_key(&self) -> Markup {
+    fn new_key(&self) -> Html {
         html! {
             section.panel #new-key aria-labelledby="new-key-title" {
                 header { h2 #new-key-title { "Create an API key" } }
@@ -262,7 +262,7 @@ impl UsersView<'_> {
 
     /// Renders the role and region fields. The shipper role only sends logs and cannot use the
     /// console, so it is offered only if `with_shipper` is set.
-    fn access_fields(&self, role: Role, regions: &BTreeSet<Text>, with_shipper: bool) -> Markup {
+    fn access_fields(&self, role: Role, regions: &BTreeSet<Text>, with_shipper: bool) -> Html {
         let roles = Role::ALL.iter().filter(|(choice, ..)| {
             choice.is_for_users() || with_shipper && *choice == Role::Shipper
         });
@@ -295,7 +295,7 @@ impl UsersView<'_> {
     }
 
     /// Renders the head of a table, which ends with the columns `last` and the actions.
-    fn columns(&self, last: [&str; 2]) -> Markup {
+    fn columns(&self, last: [&str; 2]) -> Html {
         html! {
             thead { tr {
                 th scope="col" { "Name" } th scope="col" { "Role" }
@@ -306,13 +306,13 @@ impl UsersView<'_> {
         }
     }
 
-    fn regions_cell(&self, regions: &BTreeSet<Text>) -> Markup {
+    fn regions_cell(&self, regions: &BTreeSet<Text>) -> Html {
         html! { @if self.has_several_regions() { td { (region_list(regions)) } } }
     }
 }
 
 /// Renders the fields that tell `/do/user` the action, its user, and the page to return to.
-fn hidden_fields(act: &str, name: Option<&str>) -> Markup {
+fn hidden_fields(act: &str, name: Option<&str>) -> Html {
     html! {
         input type="hidden" name="back" value="/users";
         input type="hidden" name="act" value=(act);
@@ -320,7 +320,7 @@ fn hidden_fields(act: &str, name: Option<&str>) -> Markup {
     }
 }
 
-fn name_field(label: &str) -> Markup {
+fn name_field(label: &str) -> Html {
     html! {
         label.field {
             span { (label) }
@@ -334,7 +334,7 @@ fn region_list(regions: &BTreeSet<Text>) -> String {
     if names.is_empty() { "all regions".into() } else { visible(&names.join(", ")) }
 }
 
-fn state(name: &str, user: &User, log: &ControlLog) -> Markup {
+fn state(name: &str, user: &User, log: &ControlLog) -> Html {
     html! {
         @if user.locked {
             b.bad { "Locked" }

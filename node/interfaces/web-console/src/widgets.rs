@@ -23,7 +23,7 @@ pub use report::graphics::badge;
 use domain::{Classification, Incident, Severity, Text, Timestamp};
 use formatting::{duration, number, severity_key, time, visible};
 use jiff::Timestamp as Instant;
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -32,24 +32,24 @@ use std::time::Duration;
 const STALE_AFTER: Duration = Duration::from_secs(5);
 
 /// Renders a symbol of `icons.svg`. `class` sets its color, such as `bad`, and may be empty.
-pub fn icon(name: &str, class: &str) -> Markup {
+pub fn icon(name: &str, class: &str) -> Html {
     html! {
         svg class={ "i " (class) } aria-hidden="true" { use href={ "#i-" (name) } {} }
     }
 }
 
 /// Renders a yes or no icon, with text for screen readers.
-pub fn yes_no(value: bool) -> Markup {
+pub fn yes_no(value: bool) -> Html {
     let (level, word) = if value { ("ok", "yes") } else { ("bad", "no") };
     html! { (icon(level, level)) span.sr { (word) } }
 }
 
-pub fn severity_tag(severity: Severity) -> Markup {
+pub fn severity_tag(severity: Severity) -> Html {
     html! { span class={ "sev " (severity_key(severity)) } { (severity.name()) } }
 }
 
 /// Renders a freshness indicator: a plain dot, or the age once the data is stale.
-pub fn age_indicator(age: Option<Duration>) -> Markup {
+pub fn age_indicator(age: Option<Duration>) -> Html {
     match age {
         Some(age) if age < STALE_AFTER => html! {
             span.fresh title="live" { span.sr { "live" } }
@@ -117,13 +117,13 @@ pub fn waiting_time(from: Timestamp, now: Timestamp) -> TimeNote {
 }
 
 /// Renders a short time, with the full timestamp as a tooltip.
-pub fn time_tag(at: Timestamp, now: Timestamp) -> Markup {
+pub fn time_tag(at: Timestamp, now: Timestamp) -> Html {
     let full = time(at);
     html! { time datetime=(full) title=(full) { (short_time(at, now)) } }
 }
 
 /// Renders an assignee. Unassigned findings of high severity are highlighted.
-pub fn assignee_tag(assignee: Option<&Text>, severity: Severity) -> Markup {
+pub fn assignee_tag(assignee: Option<&Text>, severity: Severity) -> Html {
     match assignee {
         Some(assignee) => html! { (visible(assignee)) },
         None if severity >= Severity::High => html! { b.high { "Unassigned" } },
@@ -132,24 +132,24 @@ pub fn assignee_tag(assignee: Option<&Text>, severity: Severity) -> Markup {
 }
 
 /// Renders the placeholder of a panel without content. `mark` and `class` select its [`icon`].
-pub fn empty_state(mark: &str, class: &str, title: &str, details: &Markup) -> Markup {
+pub fn empty_state(mark: &str, class: &str, title: &str, details: &Html) -> Html {
     html! {
         div.empty { (icon(mark, class)) b { (title) } p { (details) } }
     }
 }
 
 /// Renders the placeholder for a panel whose data could not be loaded.
-pub fn error_state(error: Option<&str>) -> Markup {
+pub fn error_state(error: Option<&str>) -> Html {
     let error = error.unwrap_or("No node has responded yet.");
     empty_state("bad", "bad", "Failed to load data", &html! { (error) })
 }
 
 /// Renders a whole panel whose data could not be loaded.
-pub fn error_panel(id: &str, error: Option<&str>) -> Markup {
+pub fn error_panel(id: &str, error: Option<&str>) -> Html {
     html! { section.panel id=(id) { (error_state(error)) } }
 }
 
-pub fn reason_field(example: &str) -> Markup {
+pub fn reason_field(example: &str) -> Html {
     html! {
         label.field {
             span { "Reason (required for the audit log)" }
@@ -159,7 +159,7 @@ pub fn reason_field(example: &str) -> Markup {
 }
 
 /// Renders the links between the two pages of System health. `current` is the path of one.
-pub fn health_views(current: &str) -> Markup {
+pub fn health_views(current: &str) -> Html {
     html! {
         nav.acts aria-label="Views" {
             @for (path, name) in [("/actors", "Components"), ("/diagnostics", "Diagnostics")] {
@@ -170,7 +170,7 @@ pub fn health_views(current: &str) -> Markup {
 }
 
 /// Renders text, formatting the parts between backticks as code.
-pub fn with_code_spans(text: &str) -> Markup {
+pub fn with_code_spans(text: &str) -> Html {
     html! {
         @for (index, part) in text.split('`').enumerate() {
             @if index % 2 == 1 { code { (part) } } @else { (part) }
@@ -186,7 +186,7 @@ pub fn classification_label(label: Classification) -> &'static str {
 }
 
 /// Renders the pagination links for the list at `base`, which shows `rows` of `all` entries.
-pub fn pagination(base: &str, from: usize, rows: usize, all: usize) -> Markup {
+pub fn pagination(base: &str, from: usize, rows: usize, all: usize) -> Html {
     let sign = if base.contains('?') { '&' } else { '?' };
     let page_url = |from: usize| format!("{base}{sign}from={from}");
 
@@ -209,7 +209,7 @@ pub fn pagination(base: &str, from: usize, rows: usize, all: usize) -> Markup {
 
 /// Renders a bar filled to the fraction `part`, with an optional threshold mark. `class` is `v` for
 /// an ordinary value, or `odd` for one that stands out.
-pub fn bar(part: f64, limit: Option<f64>, class: &str) -> Markup {
+pub fn bar(part: f64, limit: Option<f64>, class: &str) -> Html {
     let at = |part: f64| format!("{:.1}", part.clamp(0.0, 1.0) * 100.0);
     html! {
         svg.vote viewBox="0 0 100 10" preserveAspectRatio="none" aria-hidden="true" {
@@ -246,14 +246,14 @@ impl Lanes {
         Self { from, to, now }
     }
 
-    pub fn axis(&self) -> Markup {
+    pub fn axis(&self) -> Html {
         let end = if self.to >= self.now { "now".into() } else { short_time(self.to, self.now) };
         html! { span.axis { span { (short_time(self.from, self.now)) } span { (end) } } }
     }
 
     /// Draws a row's periods of activity on the axis, which runs from 0 to 100. Each is at least
     /// one unit wide, so that a single event is visible.
-    pub fn lane(&self, spans: impl Iterator<Item = (Timestamp, Timestamp)>) -> Markup {
+    pub fn lane(&self, spans: impl Iterator<Item = (Timestamp, Timestamp)>) -> Html {
         let length = self.to.since(self.from).max(1.0);
         let x = |at: Timestamp| (at.since(self.from) / length * 100.0).clamp(0.0, 100.0);
 

@@ -6,7 +6,7 @@ use crate::journal::JournalEvent;
 use crate::plan::{Micros, SECOND};
 use crate::report::timeline::{self, Leadership, ProbeSeries, SecondStats};
 use crate::run::Run;
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeMap;
 
 /// In SVG user units: the left margin, the width of the time axis, the height of a node's lane, the
@@ -50,7 +50,7 @@ fn lanes(run: &Run) -> (Vec<f64>, f64) {
     (lanes, y)
 }
 
-pub fn timeline(run: &Run) -> Markup {
+pub fn timeline(run: &Run) -> Html {
     let scale = Scale { end: run.plan.end().max(1) as f64 };
     let (lanes, bottom) = lanes(run);
     let seconds = timeline::seconds(run);
@@ -87,7 +87,7 @@ pub fn timeline(run: &Run) -> Markup {
 
 /// Draws each node's lane: its status over time, a bar at the bottom that grows with the workloads
 /// that it owns, and one at the top while it leads.
-fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Markup {
+fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Html {
     let statuses = timeline::by_node(run, timeline::lifecycle);
     let owners = timeline::by_node(run, timeline::active_workloads);
     let end = run.plan.end();
@@ -197,7 +197,7 @@ fn fault_spans(run: &Run) -> Vec<FaultSpan> {
 }
 
 /// Shades the period of each fault, and marks the time at which healing begins.
-fn bands(run: &Run, scale: &Scale, bottom: f64) -> Markup {
+fn bands(run: &Run, scale: &Scale, bottom: f64) -> Html {
     let spans = fault_spans(run);
     let heal = scale.x(run.plan.duration);
 
@@ -216,7 +216,7 @@ fn bands(run: &Run, scale: &Scale, bottom: f64) -> Markup {
     }
 }
 
-fn titles(y: f64, name: &str, unit: &str, max: f64) -> Markup {
+fn titles(y: f64, name: &str, unit: &str, max: f64) -> Html {
     html! {
         text x=(LEFT - 8.0) y=(y + 12.0) text-anchor="end" { (name) }
         text.soft x=(LEFT - 8.0) y=(y + 25.0) text-anchor="end" { "≤ " (format!("{max:.0}")) }
@@ -233,7 +233,7 @@ fn strip(
     unit: &str,
     seconds: &[SecondStats],
     bars: impl Fn(&SecondStats) -> [(&'static str, f64); 2],
-) -> Markup {
+) -> Html {
     let total = |second: &SecondStats| bars(second).iter().map(|(_, count)| count).sum::<f64>();
     let max = seconds.iter().map(total).fold(1.0, f64::max);
 
@@ -263,7 +263,7 @@ fn curve(
     unit: &str,
     seconds: &[SecondStats],
     value: impl Fn(&SecondStats) -> f64,
-) -> Markup {
+) -> Html {
     let max = seconds.iter().map(&value).fold(1.0, f64::max);
     let point = |(at, second): (usize, &SecondStats)| {
         let x = scale.x(at as Micros * SECOND + SECOND / 2);
@@ -279,7 +279,7 @@ fn curve(
 
 /// Plots a measurement that was taken repeatedly during the run, with a bar for each failed
 /// attempt.
-fn probe_chart(scale: &Scale, y: f64, series: &ProbeSeries) -> Markup {
+fn probe_chart(scale: &Scale, y: f64, series: &ProbeSeries) -> Html {
     let max = series.points.iter().map(|(_, value)| *value).fold(1.0, f64::max);
     let point = |(at, value): &(Micros, f64)| {
         format!("{:.1},{:.1}", scale.x(*at), y + STRIP - value / max * STRIP)
@@ -297,7 +297,7 @@ fn probe_chart(scale: &Scale, y: f64, series: &ProbeSeries) -> Markup {
     }
 }
 
-fn axis(scale: &Scale, y: f64) -> Markup {
+fn axis(scale: &Scale, y: f64) -> Html {
     let seconds = (scale.end / SECOND as f64) as u64;
     // At most about 15 labels, at multiples of five seconds.
     let step = (seconds / 15).max(1).next_multiple_of(5);
@@ -309,7 +309,7 @@ fn axis(scale: &Scale, y: f64) -> Markup {
 }
 
 /// Marks the time at which each violated invariant broke.
-fn pins(run: &Run, scale: &Scale, bottom: f64) -> Markup {
+fn pins(run: &Run, scale: &Scale, bottom: f64) -> Html {
     let broken = run.results.iter().filter_map(|(id, result)| match result {
         CheckResult::Broken { at, message, .. } => Some((id, scale.x(*at), message)),
         CheckResult::Held(_) | CheckResult::NotChecked => None,

@@ -268,7 +268,7 @@ fn parse_time(text: &str, table: &Table, grid: Grid) -> Result<(Timestamp, TimeF
 pub fn parse_timestamp(text: &str) -> Option<Timestamp> {
     let utc = || {
         let local = text.parse::<civil::DateTime>().ok()?;
-        Some(local.to_zoned(TimeZone::UTC).ok()?.timestamp())
+        Some(local.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp())
     };
     let time = text.parse::<jiff::Timestamp>().ok().or_else(utc)?;
     Some(Timestamp::from_micros(time.as_microsecond()))

@@ -4,7 +4,7 @@ use super::coordinate;
 use crate::model::{Histogram, RunReport, Scorer, TimelineBucket};
 use domain::Severity;
 use formatting::{duration, number, severity_key, time};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeMap;
 
 /// Maximum number of timeline bars; thinner bars would be indistinguishable. Buckets are merged to
@@ -37,7 +37,7 @@ fn merge_buckets(buckets: &[TimelineBucket]) -> Vec<TimelineBucket> {
         .collect()
 }
 
-pub(super) fn timeline(report: &RunReport) -> Markup {
+pub(super) fn timeline(report: &RunReport) -> Html {
     let bars = merge_buckets(&report.timeline);
     let peak = bars.iter().map(|bucket| bucket.flagged.values().sum::<u64>()).max().unwrap_or(0);
     let busiest = bars.iter().map(|bucket| bucket.events).max().unwrap_or(0);
@@ -60,7 +60,7 @@ pub(super) fn timeline(report: &RunReport) -> Markup {
     }
 }
 
-fn legend(bars: &[TimelineBucket]) -> Markup {
+fn legend(bars: &[TimelineBucket]) -> Html {
     let is_shown = |severity: Severity| {
         bars.iter().any(|bucket| bucket.flagged.get(&severity).is_some_and(|&count| count > 0))
     };
@@ -81,7 +81,7 @@ fn legend(bars: &[TimelineBucket]) -> Markup {
 
 /// Draws the bars and the line, each on its own scale: `peak` is the most flagged events in a
 /// bucket, and `busiest` the most events.
-fn timeline_svg(bars: &[TimelineBucket], peak: u64, busiest: u64) -> Markup {
+fn timeline_svg(bars: &[TimelineBucket], peak: u64, busiest: u64) -> Html {
     // 24 units below the bars are left for the labels, and 12 above them stay free.
     let base = TIMELINE_HEIGHT - 24.0;
     let step = TIMELINE_WIDTH / bars.len() as f64;
@@ -132,7 +132,7 @@ struct BarSegment {
 }
 
 /// Renders one stacked bar. Every non-empty segment is at least 2 units high.
-fn bar(bucket: &TimelineBucket, x: f64, step: f64, base: f64, peak: u64) -> Markup {
+fn bar(bucket: &TimelineBucket, x: f64, step: f64, base: f64, peak: u64) -> Html {
     let gap = if step > 4.0 { 1.0 } else { 0.0 };
     // Cap the width, so that a short timeline does not get oversized bars.
     let width = (step - gap).min(28.0);
@@ -162,7 +162,7 @@ fn bar(bucket: &TimelineBucket, x: f64, step: f64, base: f64, peak: u64) -> Mark
     }
 }
 
-pub(super) fn scores(report: &RunReport) -> Markup {
+pub(super) fn scores(report: &RunReport) -> Html {
     html! {
         section #scores aria-labelledby="scores-h" {
             h2 #scores-h { "Scores" }
@@ -187,7 +187,7 @@ pub(super) fn scores(report: &RunReport) -> Markup {
 /// Space needed to show the threshold label next to the label at the end of the axis.
 const LABEL_WIDTH: f64 = 64.0;
 
-fn histogram(scores: &Histogram) -> Markup {
+fn histogram(scores: &Histogram) -> Html {
     let scorer = match scores.scorer {
         Scorer::Detector(detector) => detector.name(),
         Scorer::Ensemble => "ensemble",
@@ -244,7 +244,7 @@ fn histogram(scores: &Histogram) -> Markup {
 }
 
 /// Labels the ends of a histogram's axis and the threshold, which is drawn at `threshold_x`.
-fn histogram_labels(threshold: f32, threshold_x: f64, axis_max: f64) -> Markup {
+fn histogram_labels(threshold: f32, threshold_x: f64, axis_max: f64) -> Html {
     let y = HISTOGRAM_HEIGHT - 4.0;
     html! {
         text.tick x="0" y=(y) { "0" }

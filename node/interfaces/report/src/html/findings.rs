@@ -17,7 +17,7 @@ use domain::{
 use formatting::{
     number, percent, plural, severity_key, span, time, truncate, visible, visible_record,
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeSet;
 
 /// Maximum characters shown of a raw record.
@@ -26,7 +26,7 @@ const MAX_RAW_CHARS: usize = 2_000;
 /// Maximum indicators shown per finding.
 const MAX_INDICATORS: usize = 8;
 
-pub(super) fn section(report: &RunReport) -> Markup {
+pub(super) fn section(report: &RunReport) -> Html {
     let ranked = report.ranked();
     let full = select_detailed(report, &ranked);
     let (shown, rest): (Vec<&Finding>, Vec<&Finding>) =
@@ -72,7 +72,7 @@ fn select_detailed(report: &RunReport, ranked: &[&Finding]) -> BTreeSet<FindingI
     full
 }
 
-fn controls(report: &RunReport) -> Markup {
+fn controls(report: &RunReport) -> Html {
     html! {
         div.controls {
             label {
@@ -104,7 +104,7 @@ fn controls(report: &RunReport) -> Markup {
     }
 }
 
-fn finding_details(report: &RunReport, finding: &Finding, open: bool) -> Markup {
+fn finding_details(report: &RunReport, finding: &Finding, open: bool) -> Html {
     let key = severity_key(finding.severity);
     let examples = report.examples.get(finding.id);
 
@@ -139,7 +139,7 @@ fn finding_details(report: &RunReport, finding: &Finding, open: bool) -> Markup 
 
 /// Renders the most frequent values with their counts. `overflow` counts the events whose values
 /// the finding had no room to store.
-fn indicators(label: &str, set: &Indicators) -> Markup {
+fn indicators(label: &str, set: &Indicators) -> Html {
     let top = set.top();
     let more = top.len().saturating_sub(MAX_INDICATORS) as u64;
 
@@ -162,7 +162,7 @@ fn indicators(label: &str, set: &Indicators) -> Markup {
     }
 }
 
-fn overview(finding: &Finding) -> Markup {
+fn overview(finding: &Finding) -> Html {
     html! {
         dl.facts {
             dt { "Time" } dd { (span(finding.first_seen, finding.last_seen)) }
@@ -195,7 +195,7 @@ fn overview(finding: &Finding) -> Markup {
     }
 }
 
-fn example_details(report: &RunReport, example: &Example, index: usize, total: usize) -> Markup {
+fn example_details(report: &RunReport, example: &Example, index: usize, total: usize) -> Html {
     let location = format!("{}, line {}", visible(&example.source), number(example.position.line));
     html! {
         div.example {
@@ -249,7 +249,7 @@ fn decided_by(verdict: &Verdict) -> &'static str {
     }
 }
 
-fn votes(report: &RunReport, example: &Example) -> Markup {
+fn votes(report: &RunReport, example: &Example) -> Html {
     if let Some(vote) = crate::words::pretrained_vote(&example.verdict) {
         return html! { p { (vote) } };
     }
@@ -291,7 +291,7 @@ fn votes(report: &RunReport, example: &Example) -> Markup {
 }
 
 /// Renders the cells of one vote. `top` is the largest tail score or threshold in the table.
-fn ballot_cells(ballot: &Ballot, threshold: Option<f32>, top: f32) -> Markup {
+fn ballot_cells(ballot: &Ballot, threshold: Option<f32>, top: f32) -> Html {
     let no_score = html! { td.r { "–" } td.r { "–" } td.r { "–" } td {} };
 
     match *ballot {
@@ -309,7 +309,7 @@ fn ballot_cells(ballot: &Ballot, threshold: Option<f32>, top: f32) -> Markup {
     }
 }
 
-fn rules(hits: &[RuleHit]) -> Markup {
+fn rules(hits: &[RuleHit]) -> Html {
     html! {
         @if !hits.is_empty() {
             table.rules {
@@ -341,7 +341,7 @@ fn rules(hits: &[RuleHit]) -> Markup {
     }
 }
 
-fn contributions(all: &[Contribution]) -> Markup {
+fn contributions(all: &[Contribution]) -> Html {
     let max_share = all
         .iter()
         .map(|contribution| contribution.share)
@@ -377,7 +377,7 @@ fn contributions(all: &[Contribution]) -> Markup {
     }
 }
 
-fn compact(rest: &[&Finding]) -> Markup {
+fn compact(rest: &[&Finding]) -> Html {
     let listed = rest.len().min(COMPACT_FINDINGS);
     html! {
         details.more-findings {
@@ -412,7 +412,7 @@ fn compact(rest: &[&Finding]) -> Markup {
 }
 
 /// Renders one row of the compact table. `data-n` is the number by which a cell is sorted.
-fn compact_row(finding: &Finding) -> Markup {
+fn compact_row(finding: &Finding) -> Html {
     html! {
         tr id=(anchor(finding.id)) data-severity=(severity_key(finding.severity)) {
             td data-n=(finding.severity.id()) { (finding.severity.name()) }

@@ -13,7 +13,7 @@ use domain::{Finding, FindingId, Incident, Text};
 use features::first_seen::facts::FirstSeen;
 use formatting::{duration, number, plural, severity_key, time, visible};
 use incidents::story::Story;
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -30,7 +30,7 @@ const MAX_LINKS: usize = 3;
 const MAX_CARDS: usize = 200;
 
 /// Renders a technique as a link to MITRE ATT&CK. The page itself makes no request.
-pub(super) fn technique(id: &str) -> Markup {
+pub(super) fn technique(id: &str) -> Html {
     // Only a harmless ID goes into a URL. The page of `T1110.001` is at `T1110/001`.
     let plain = id.len() <= 16 && id.chars().all(|c| c.is_ascii_alphanumeric() || c == '.');
     let path = id.replacen('.', "/", 1);
@@ -52,7 +52,7 @@ pub(super) fn anchor(id: FindingId) -> String {
     format!("f-{}", &id.to_string()[..12])
 }
 
-pub(super) fn section(report: &RunReport) -> Markup {
+pub(super) fn section(report: &RunReport) -> Html {
     let findings: BTreeMap<FindingId, &Finding> =
         report.findings.iter().map(|finding| (finding.id, finding)).collect();
 
@@ -122,7 +122,7 @@ fn targets(
 }
 
 /// Lists the first few names with their counts. `total` also counts names that `items` lacks.
-fn name_list(items: &[(Text, u64)], total: u64) -> Markup {
+fn name_list(items: &[(Text, u64)], total: u64) -> Html {
     let shown = items.len().min(MAX_NAMED);
     html! {
         ul.named {
@@ -137,7 +137,7 @@ fn name_list(items: &[(Text, u64)], total: u64) -> Markup {
 }
 
 /// Renders the columns of a card: who attacked what, when and how often.
-fn fact_columns(incident: &Incident, findings: &BTreeMap<FindingId, &Finding>) -> Markup {
+fn fact_columns(incident: &Incident, findings: &BTreeMap<FindingId, &Finding>) -> Html {
     let (targets, omitted) = targets(incident, findings);
     // For calls to an API, the targets are the operations that were called.
     let has_calls = targets.iter().any(|(target, _)| target_call(target).is_some());
@@ -184,11 +184,7 @@ fn fact_columns(incident: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
     }
 }
 
-fn card(
-    report: &RunReport,
-    incident: &Incident,
-    findings: &BTreeMap<FindingId, &Finding>,
-) -> Markup {
+fn card(report: &RunReport, incident: &Incident, findings: &BTreeMap<FindingId, &Finding>) -> Html {
     let mut ranked: Vec<&Finding> =
         incident.findings.iter().filter_map(|id| findings.get(id).copied()).collect();
     rank(&mut ranked);

@@ -9,7 +9,7 @@ use crate::graphics::BaselinePlot;
 use crate::words::describe_baseline;
 use domain::Contribution;
 use formatting::value;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Plot width, in SVG units and pixels.
 const WIDTH: f32 = 180.0;
@@ -18,7 +18,7 @@ const WIDTH: f32 = 180.0;
 const MARGIN: f32 = 7.0;
 
 /// Renders a bar that fills the fraction `part` (0 to 1) of the width.
-pub(super) fn share(part: f32) -> Markup {
+pub(super) fn share(part: f32) -> Html {
     let width = (part.clamp(0.0, 1.0) * 72.0).max(1.0);
     html! {
         svg.share viewBox="0 0 72 8" width="72" height="8" aria-hidden="true" {
@@ -30,7 +30,7 @@ pub(super) fn share(part: f32) -> Markup {
 
 /// Renders a tail score as a bar with a tick at the threshold. `top` is the largest tail score in
 /// the table.
-pub(super) fn tail(tail: f32, threshold: Option<f32>, top: f32, is_flagged: bool) -> Markup {
+pub(super) fn tail(tail: f32, threshold: Option<f32>, top: f32, is_flagged: bool) -> Html {
     let x = |value: f32| (value / (top * 1.05).max(0.1)).clamp(0.0, 1.0) * WIDTH;
     let class = if is_flagged { "fill hot" } else { "fill" };
     html! {
@@ -48,7 +48,7 @@ pub(super) fn tail(tail: f32, threshold: Option<f32>, top: f32, is_flagged: bool
 /// Plots an observed value against its baseline on a signed log scale: a band from the 5th to the
 /// 95th percentile, a tick at the median and a dot for the value. For a categorical feature, plots
 /// the frequency of the value.
-pub(super) fn baseline(contribution: &Contribution) -> Markup {
+pub(super) fn baseline(contribution: &Contribution) -> Html {
     let plot = BaselinePlot::new(contribution, WIDTH, MARGIN);
     match (contribution.value.zip(plot), contribution.frequency) {
         (Some((observed, plot)), _) => range(observed, &plot, &describe_baseline(contribution)),
@@ -65,7 +65,7 @@ pub(super) fn baseline(contribution: &Contribution) -> Markup {
     }
 }
 
-fn range(observed: f32, plot: &BaselinePlot, usual: &str) -> Markup {
+fn range(observed: f32, plot: &BaselinePlot, usual: &str) -> Html {
     let dot_class = if plot.is_outside { "dot hot" } else { "dot" };
     let label = format!("observed {}; baseline {usual}", value(observed));
     html! {

@@ -12,7 +12,7 @@ use crate::words::{absence, drift, shed_reason};
 use formatting::{
     bytes, duration, number, percent, plural, time, truncate, visible, visible_record,
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Maximum rows in the entity tables, enough to show the top offenders.
 const MAX_ENTITIES: usize = 15;
@@ -23,7 +23,7 @@ const MAX_UNKNOWN_FORMAT_EXAMPLES: usize = 1;
 /// Maximum quarantined records shown per source.
 const MAX_QUARANTINE_EXAMPLES: usize = 5;
 
-pub(super) fn entities(report: &RunReport) -> Markup {
+pub(super) fn entities(report: &RunReport) -> Html {
     let shown = &report.top_entities[..report.top_entities.len().min(MAX_ENTITIES)];
     let max_flagged = shown.iter().map(|entity| entity.flagged).max().unwrap_or(0).max(1) as f32;
 
@@ -72,7 +72,7 @@ pub(super) fn entities(report: &RunReport) -> Markup {
 }
 
 /// Renders the accounts whose logons put them at risk, if any.
-pub(super) fn accounts(report: &RunReport) -> Markup {
+pub(super) fn accounts(report: &RunReport) -> Html {
     let shown = &report.accounts[..report.accounts.len().min(MAX_ENTITIES)];
     if shown.is_empty() {
         return html! {};
@@ -117,7 +117,7 @@ pub(super) fn accounts(report: &RunReport) -> Markup {
 }
 
 /// Renders new devices with their most unusual events, if any.
-pub(super) fn new_devices(report: &RunReport) -> Markup {
+pub(super) fn new_devices(report: &RunReport) -> Html {
     if report.new_devices.is_empty() {
         return html! {};
     }
@@ -156,7 +156,7 @@ pub(super) fn new_devices(report: &RunReport) -> Markup {
 }
 
 /// Renders the verdicts suppressed by exceptions, if any.
-pub(super) fn suppressed(report: &RunReport) -> Markup {
+pub(super) fn suppressed(report: &RunReport) -> Html {
     if report.hidden.by.is_empty() {
         return html! {};
     }
@@ -199,7 +199,7 @@ pub(super) fn suppressed(report: &RunReport) -> Markup {
     }
 }
 
-pub(super) fn labelled(report: &RunReport) -> Markup {
+pub(super) fn labelled(report: &RunReport) -> Html {
     let Some(labels) = &report.labelled else { return html! {} };
     html! {
         section #labels aria-labelledby="labels-h" {
@@ -233,7 +233,7 @@ pub(super) fn labelled(report: &RunReport) -> Markup {
     }
 }
 
-pub(super) fn sources(report: &RunReport) -> Markup {
+pub(super) fn sources(report: &RunReport) -> Html {
     html! {
         section #sources aria-labelledby="sources-h" {
             h2 #sources-h { "Sources" }
@@ -276,7 +276,7 @@ pub(super) fn sources(report: &RunReport) -> Markup {
 }
 
 /// Renders the changes in a source's data quality since its baseline period.
-fn quality_changes(source: &SourceReport) -> Markup {
+fn quality_changes(source: &SourceReport) -> Html {
     html! {
         @if !source.quality.is_empty() {
             h3 { "Data quality changes in " code { (visible(&source.name)) } }
@@ -293,7 +293,7 @@ fn quality_changes(source: &SourceReport) -> Markup {
     }
 }
 
-fn missing_fields(source: &SourceReport) -> Markup {
+fn missing_fields(source: &SourceReport) -> Html {
     html! {
         @if !source.missing_fields.is_empty() {
             h3 { "Missing fields in " code { (visible(&source.name)) } }
@@ -310,7 +310,7 @@ fn missing_fields(source: &SourceReport) -> Markup {
 }
 
 /// Renders a source's problems, and examples of its quarantined records, which were malformed.
-fn problems(source: &SourceReport) -> Markup {
+fn problems(source: &SourceReport) -> Html {
     let has_problems = !source.problems.is_empty()
         || !source.quarantined.is_empty()
         || !source.counts.is_balanced();
@@ -347,7 +347,7 @@ fn problems(source: &SourceReport) -> Markup {
     }
 }
 
-pub(super) fn run(report: &RunReport) -> Markup {
+pub(super) fn run(report: &RunReport) -> Html {
     html! {
         section #run aria-labelledby="run-h" {
             h2 #run-h { "Run" }
@@ -384,7 +384,7 @@ pub(super) fn run(report: &RunReport) -> Markup {
     }
 }
 
-fn overload(report: &RunReport) -> Markup {
+fn overload(report: &RunReport) -> Html {
     let overload = &report.overload;
     html! {
         @for (reason, count) in overload.shed.iter().filter(|(_, count)| **count > 0) {
@@ -404,7 +404,7 @@ fn overload(report: &RunReport) -> Markup {
     }
 }
 
-fn bundle(report: &RunReport) -> Markup {
+fn bundle(report: &RunReport) -> Html {
     let Some(bundle) = &report.bundle else { return html! {} };
     html! {
         div.scroll { table {

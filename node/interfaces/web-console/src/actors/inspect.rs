@@ -12,7 +12,7 @@ use coordination::roles::Resource;
 use flow_control::supervision::Strategy;
 use flow_control::tree::LifecycleStatus;
 use formatting::{number, plural, truncate, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use pipeline::supervision_tree::{is_restartable, is_stoppable, supervisor_policy};
 use serde_json::Value;
 use std::time::Duration;
@@ -35,8 +35,8 @@ pub fn inspect(
     request: &PageRequest,
     selected: NodeActor<'_>,
     all: &[NodeActor<'_>],
-    fresh: &Markup,
-) -> Markup {
+    fresh: &Html,
+) -> Html {
     let actor = selected.actor;
     let (parent, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
     let others =
@@ -82,7 +82,7 @@ pub fn inspect(
     }
 }
 
-fn facts(actor: &ActorView) -> Markup {
+fn facts(actor: &ActorView) -> Html {
     html! {
         dl.facts {
             dt { "Status" } dd { (actor.status.name()) }
@@ -120,7 +120,7 @@ fn facts(actor: &ActorView) -> Markup {
     }
 }
 
-fn recent_failures(actor: &ActorView) -> Markup {
+fn recent_failures(actor: &ActorView) -> Html {
     html! {
         h3 { "Recent failures" }
         ul.failures {
@@ -138,7 +138,7 @@ fn recent_failures(actor: &ActorView) -> Markup {
 
 /// Renders the panel of an actor that its node does not report. It keeps the actor's key in
 /// `data-of`, because a live update replaces only a panel with the same key.
-pub fn unavailable(node: &str, path: &str) -> Markup {
+pub fn unavailable(node: &str, path: &str) -> Html {
     html! {
         aside.panel.inspect #inspect data-of={ (node) "/" (path) } aria-labelledby="inspect-title" {
             div.body.stack {
@@ -225,7 +225,7 @@ fn actor_url(request: &PageRequest, node: &str, path: &str) -> String {
 }
 
 /// Renders the available commands, each with its consequences.
-fn command_forms(request: &PageRequest, selected: NodeActor<'_>) -> Markup {
+fn command_forms(request: &PageRequest, selected: NodeActor<'_>) -> Html {
     let commands = offered_commands(selected.actor);
     let can_write = request.can_write(Resource::Members);
     let back = actor_url(request, selected.node, &selected.actor.path);
@@ -269,7 +269,7 @@ fn command_forms(request: &PageRequest, selected: NodeActor<'_>) -> Markup {
 }
 
 /// Renders the JSON state that an actor reports.
-fn render_state(state: Option<&str>, age_ms: u64) -> Markup {
+fn render_state(state: Option<&str>, age_ms: u64) -> Html {
     let Some(Value::Object(fields)) = state.and_then(|state| serde_json::from_str(state).ok())
     else {
         return html! {};

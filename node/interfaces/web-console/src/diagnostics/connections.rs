@@ -2,7 +2,7 @@
 
 use super::Reports;
 use formatting::{number, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use observability::health::{Dependency, DependencyKind, DependencyStatus};
 use std::cmp::Reverse;
 
@@ -90,7 +90,7 @@ pub fn format_latency(ms: f64) -> String {
     if ms < 10.0 { format!("{ms:.1} ms") } else { format!("{} ms", number(ms.round() as u64)) }
 }
 
-pub fn table(connections: &[Connection<'_>]) -> Markup {
+pub fn table(connections: &[Connection<'_>]) -> Html {
     let used: Vec<_> = connections.iter().filter(|connection| connection.is_used()).collect();
     html! {
         div.scroll { table {
@@ -105,7 +105,7 @@ pub fn table(connections: &[Connection<'_>]) -> Markup {
     }
 }
 
-fn row(connection: &Connection<'_>) -> Markup {
+fn row(connection: &Connection<'_>) -> Html {
     let Dependency { kind, name, error, recent, .. } = connection.to;
     let condition = connection.condition();
     html! {

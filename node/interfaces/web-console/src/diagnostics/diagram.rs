@@ -6,7 +6,7 @@
 use super::Reports;
 use super::connections::{Condition, Connection, format_latency, kind_name};
 use formatting::{number, truncate, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use observability::health::DependencyKind;
 use std::collections::BTreeMap;
 
@@ -50,7 +50,7 @@ impl Column {
         self.height * (2 * row + 1) / (2 * self.rows)
     }
 
-    fn draw_box(&self, row: usize, name: &str, note: &str, condition: Condition) -> Markup {
+    fn draw_box(&self, row: usize, name: &str, note: &str, condition: Condition) -> Html {
         let x = self.left + self.width / 2;
         let y = self.middle_of(row);
         let name = visible(name);
@@ -92,7 +92,7 @@ impl Summary {
     }
 }
 
-pub fn draw(reports: &Reports, connections: &[Connection<'_>]) -> Markup {
+pub fn draw(reports: &Reports, connections: &[Connection<'_>]) -> Html {
     let rows: BTreeMap<&str, usize> = reports.keys().map(String::as_str).zip(0..).collect();
     let mut links = BTreeMap::<[usize; 2], Vec<Connection<'_>>>::new();
     let mut services = BTreeMap::<Service<'_>, Vec<Connection<'_>>>::new();
@@ -146,7 +146,7 @@ pub fn draw(reports: &Reports, connections: &[Connection<'_>]) -> Markup {
 }
 
 /// Draws half an ellipse between the nodes in two rows, with its label inside the apex.
-fn link(nodes: &Column, rows: [usize; 2], summary: &Summary) -> Markup {
+fn link(nodes: &Column, rows: [usize; 2], summary: &Summary) -> Html {
     let [upper, lower] = rows;
     let top = nodes.middle_of(upper);
     let bottom = nodes.middle_of(lower);

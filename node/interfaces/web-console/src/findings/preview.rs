@@ -8,7 +8,7 @@ use coordination::roles::Resource;
 use domain::terms::TermKind;
 use domain::{Text, Timestamp, technique};
 use formatting::{list, plural, span, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use pipeline::findings::view::voters;
 use std::collections::BTreeSet;
 
@@ -40,7 +40,7 @@ fn short_list<'a>(all: impl Iterator<Item = &'a Text>) -> Option<String> {
 }
 
 /// Renders the names in the events of a row's findings. Each links to a search for it.
-fn term_facts(snapshot: &FindingSnapshot, row: Row<'_>) -> Markup {
+fn term_facts(snapshot: &FindingSnapshot, row: Row<'_>) -> Html {
     let filings: Vec<_> =
         row.records().filter_map(|record| snapshot.filings.get(&record.id)).collect();
     let distinct_terms = |kind| -> Vec<&str> {
@@ -69,7 +69,7 @@ fn term_facts(snapshot: &FindingSnapshot, row: Row<'_>) -> Markup {
     }
 }
 
-fn preview_facts(matches: &Matches, row: Row<'_>, now: Timestamp) -> Markup {
+fn preview_facts(matches: &Matches, row: Row<'_>, now: Timestamp) -> Html {
     let first = row.first();
     let (from, to) = row.time_range();
 
@@ -109,7 +109,7 @@ fn preview_facts(matches: &Matches, row: Row<'_>, now: Timestamp) -> Markup {
     }
 }
 
-pub(super) fn pane(filter: &ListFilter<'_>, matches: &Matches, row: Row<'_>) -> Markup {
+pub(super) fn pane(filter: &ListFilter<'_>, matches: &Matches, row: Row<'_>) -> Html {
     let &ListFilter { request, now, is_standalone, .. } = filter;
     let first = row.first();
     let id = first.id.to_string();

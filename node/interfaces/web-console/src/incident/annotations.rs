@@ -11,10 +11,10 @@ use super::{Case, panel};
 use formatting::{number, severity_key, time, visible, visible_record};
 use incidents::targets::ResponseTargets;
 use incidents::{Activity, HistoryItem};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Renders the forms that change the tags and the severity.
-pub(super) fn forms(case: &Case<'_>) -> Markup {
+pub(super) fn forms(case: &Case<'_>) -> Html {
     let annotations = &case.incident.annotations;
     let detected = annotations.detected_severity.unwrap_or(case.incident.summary.severity);
 
@@ -65,7 +65,7 @@ pub(super) fn forms(case: &Case<'_>) -> Markup {
 }
 
 /// Renders the pinned events in order of time, and the form that the page's pin buttons submit.
-pub(super) fn pins(case: &Case<'_>, history: &Loaded<Vec<HistoryItem>>) -> Markup {
+pub(super) fn pins(case: &Case<'_>, history: &Loaded<Vec<HistoryItem>>) -> Html {
     let mut pins = Vec::new();
     for item in history.iter().flat_map(|items| items.iter()) {
         if let Activity::Pinned { id, event: Some(event) } = &item.activity {

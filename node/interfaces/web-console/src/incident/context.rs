@@ -19,7 +19,7 @@ use domain::terms::TermKind;
 use features::first_seen::facts::FirstSeen;
 use formatting::{duration, list, number, plural, time, truncate, visible};
 use incidents::{IncidentId, IncidentRecord};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::net::IpAddr;
@@ -40,7 +40,7 @@ const MAX_CANDIDATES: usize = 50;
 
 const FINDINGS_PER_PAGE: usize = 20;
 
-fn search_link(field: &str, value: &str, label: &str) -> Markup {
+fn search_link(field: &str, value: &str, label: &str) -> Html {
     html! {
         a href={ "/threats?q=" (url_encode(&quote(field, value))) } {
             (visible(&truncate(label, 80)))
@@ -58,7 +58,7 @@ fn events_url(kind: NameKind, name: &str) -> String {
 }
 
 /// Renders the accounts, hosts, domains and files, those of the most severe findings first.
-pub(super) fn involved(case: &Case<'_>) -> Markup {
+pub(super) fn involved(case: &Case<'_>) -> Html {
     let mut by_kind = BTreeMap::<NameKind, Vec<String>>::new();
     let mut seen = HashSet::new();
     for record in case.findings.iter().take(MAX_NAMED_FINDINGS) {
@@ -79,7 +79,7 @@ pub(super) fn involved(case: &Case<'_>) -> Markup {
 }
 
 /// Renders the names of one kind. Each links to its events, or else to its findings.
-fn name_facts(case: &Case<'_>, kind: NameKind, names: &[String]) -> Markup {
+fn name_facts(case: &Case<'_>, kind: NameKind, names: &[String]) -> Html {
     let (title, field) = match kind {
         NameKind::Account => ("Accounts", "user"),
         // An empty field searches all names. `host:` would find only the subject of a finding, and
@@ -122,14 +122,14 @@ fn name_facts(case: &Case<'_>, kind: NameKind, names: &[String]) -> Markup {
 }
 
 /// Renders the values that the events showed for the first time, if there were any.
-pub(super) fn first_seen(evidence: &[Evidence<'_>]) -> Option<Markup> {
+pub(super) fn first_seen(evidence: &[Evidence<'_>]) -> Option<Html> {
     let phrases = FirstSeen::of(evidence.iter().map(|event| event.example)).phrases(MAX_FACTS);
     let body = html! { div.body { @for phrase in &phrases { p { "New " (visible(phrase)) } } } };
     (!phrases.is_empty()).then(|| panel("first-seen", "First seen", "", &body))
 }
 
 /// Renders the values that context tables gave the hosts and accounts.
-fn context_facts(case: &Case<'_>) -> Markup {
+fn context_facts(case: &Case<'_>) -> Html {
     // One title for each of `Attribute::SEARCHABLE`, in its order.
     let titles = ["Assets", "Networks", "Owners", "Zones", "Criticality", "Countries", "ASNs"];
     let findings = case.findings.iter().take(MAX_NAMED_FINDINGS);
@@ -156,7 +156,7 @@ fn context_facts(case: &Case<'_>) -> Markup {
 }
 
 /// Renders the ATT&CK techniques by tactic.
-pub(super) fn techniques(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
+pub(super) fn techniques(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Html {
     let hits = evidence.iter().flat_map(|event| &event.example.verdict.rules);
     let own = case.findings.iter().flat_map(|finding| &finding.technique);
     let filings = case.findings.iter().filter_map(|finding| case.snapshot.filings.get(&finding.id));
@@ -229,7 +229,7 @@ pub(super) fn related_incidents<'a>(case: &Case<'a>) -> Vec<Related<'a>> {
     related
 }
 
-pub(super) fn related(case: &Case<'_>, all: &[Related<'_>]) -> Markup {
+pub(super) fn related(case: &Case<'_>, all: &[Related<'_>]) -> Html {
     let body = html! {
         @if all.is_empty() { p.none { "No other incident involves these accounts or hosts." } }
         ul.others {
@@ -248,7 +248,7 @@ pub(super) fn related(case: &Case<'_>, all: &[Related<'_>]) -> Markup {
 }
 
 /// Renders the times of the incident's handling, and its aliases.
-pub(super) fn details(case: &Case<'_>) -> Markup {
+pub(super) fn details(case: &Case<'_>) -> Html {
     let incident = case.incident;
     let times = [
         ("Acknowledged", incident.acknowledged_at),
@@ -280,7 +280,7 @@ pub(super) fn details(case: &Case<'_>) -> Markup {
 }
 
 /// Lists the incident's findings. A finding's own page lists only those of its entity and class.
-pub(super) fn findings(case: &Case<'_>) -> Markup {
+pub(super) fn findings(case: &Case<'_>) -> Html {
     let all = if case.opened.is_some() { &case.selected } else { &case.findings };
     let from = case.request.param("from").parse().unwrap_or(0).min(all.len());
     let closed: HashSet<_> = case.incident.closed_findings.iter().collect();
@@ -309,7 +309,7 @@ pub(super) fn findings(case: &Case<'_>) -> Markup {
     panel("findings", "Findings", &(part + &count), &body)
 }
 
-fn finding_row(case: &Case<'_>, record: &ReplicatedFinding, is_closed: bool) -> Markup {
+fn finding_row(case: &Case<'_>, record: &ReplicatedFinding, is_closed: bool) -> Html {
     html! {
         tr {
             td.c-sev { (severity_tag(record.effective_severity())) }

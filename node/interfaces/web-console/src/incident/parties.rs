@@ -5,7 +5,7 @@ use crate::widgets::events;
 use domain::Party;
 use domain::party::{PartyKind, by_role};
 use formatting::{list, truncate, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 const MAX_NAME_CHARS: usize = 80;
 
@@ -18,7 +18,7 @@ fn party_url(party: &Party) -> String {
     }
 }
 
-pub(super) fn render(case: &Case<'_>) -> Option<Markup> {
+pub(super) fn render(case: &Case<'_>) -> Option<Html> {
     let parties = &case.incident.summary.parties;
     let body = html! {
         dl.body.parties {
@@ -31,7 +31,7 @@ pub(super) fn render(case: &Case<'_>) -> Option<Markup> {
     (!parties.is_empty()).then(|| panel("parties", "Parties", "", &body))
 }
 
-fn entry(case: &Case<'_>, party: &Party) -> Markup {
+fn entry(case: &Case<'_>, party: &Party) -> Html {
     let name = visible(&truncate(&party.name, MAX_NAME_CHARS));
     // The short form of the name says nothing new.
     let folded = party.name.to_lowercase();

@@ -8,7 +8,7 @@ use coordination::roles::Permission;
 use domain::entity::Entity;
 use domain::timeline::Step;
 use formatting::list;
-use maud::{Markup, html};
+use maud::{Html, html};
 use report::attack_picture::attack_picture;
 use std::collections::BTreeSet;
 
@@ -36,7 +36,7 @@ const SEARCHES: [(&str, &str, &str); 3] = [
     ),
 ];
 
-pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Markup {
+pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Html {
     let link = |entity: &Entity| match entity {
         _ if !case.can_search => None,
         Entity::Host(host) => Some(events::entity_url("host", &host.to_string())),
@@ -61,7 +61,7 @@ pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Markup {
     panel("picture", "The attack", "", &body)
 }
 
-pub(super) fn missing_nodes(names: &[String]) -> Markup {
+pub(super) fn missing_nodes(names: &[String]) -> Html {
     html! {
         @if !names.is_empty() {
             p.note.warn { "Steps may be missing. No response from " (list(names)) "." }
@@ -69,7 +69,7 @@ pub(super) fn missing_nodes(names: &[String]) -> Markup {
     }
 }
 
-pub(super) fn export_links(case: &Case<'_>) -> Markup {
+pub(super) fn export_links(case: &Case<'_>) -> Html {
     let url = format!("/api/v1/incidents/{}/timeline", case.incident.id);
     html! {
         @if case.request.role.allows(Permission::Search) {
@@ -85,7 +85,7 @@ pub(super) fn export_links(case: &Case<'_>) -> Markup {
 }
 
 /// Links to all events of the attacked hosts and accounts, including those that matched no rule.
-pub(super) fn searches(case: &Case<'_>, steps: &[Step]) -> Markup {
+pub(super) fn searches(case: &Case<'_>, steps: &[Step]) -> Html {
     let mut subjects = BTreeSet::new();
     for Step { parties, .. } in steps {
         if subjects.len() == MAX_SEARCHED {

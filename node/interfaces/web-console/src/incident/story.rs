@@ -18,7 +18,7 @@ use domain::evidence::matched_rules;
 use domain::{Example, FindingClass, Severity, technique};
 use formatting::{duration, number, plural, time, truncate, visible, visible_record};
 use incidents::story::Story;
-use maud::{Markup, html};
+use maud::{Html, html};
 use pipeline::explanation::ExplainedVerdict;
 use report::story::{MAX_PAGE_LINES, story_html};
 use report::words::line_in_log;
@@ -73,7 +73,7 @@ pub(super) fn explanation(
     lead: Option<&Evidence<'_>>,
     explained: Option<&Vec<ExplainedVerdict>>,
     problems: &BTreeSet<String>,
-) -> Markup {
+) -> Html {
     let title =
         if case.opened.is_some() { "Evidence of this finding" } else { "Most severe evidence" };
     let problems = problems.iter().cloned().collect::<Vec<_>>().join(" ");
@@ -100,6 +100,7 @@ pub(super) fn explanation(
         (evidence::features(contributions))
         @if let Some(explained) = explained { (evidence::model_details(explained)) }
     };
+    let has_scores = !models.clone().into_string().is_empty();
 
     let body = html! {
         div.body.lead {
@@ -126,7 +127,7 @@ pub(super) fn explanation(
                 (models)
             } @else {
                 (evidence::rules(&verdict.rules, case.has_rule_pages))
-                @if !models.0.is_empty() { details.deeper { summary { "Model scores" } (models) } }
+                @if has_scores { details.deeper { summary { "Model scores" } (models) } }
             }
             @if !problems.is_empty() { p.note.warn { "Evidence may be missing. " (problems) } }
         }
@@ -149,7 +150,7 @@ fn decision_summary(example: &Example) -> String {
 }
 
 /// Renders the story of a confirmed intrusion, which takes the place of the picture.
-pub(super) fn intrusion(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Option<Markup> {
+pub(super) fn intrusion(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Option<Html> {
     let AttackSteps { steps, missing } = loaded.as_deref().ok()?;
     let story = Story::new(steps, MAX_PAGE_LINES)?;
     let link = |value: &str| case.can_search.then(|| events::search_url(&search::quote(value)));
@@ -162,7 +163,7 @@ pub(super) fn intrusion(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Option
 }
 
 /// Lists every rule that matched in the incident, with its most severe example where one is loaded.
-pub(super) fn rules(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
+pub(super) fn rules(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Html {
     let matched = matched_rules(evidence.iter().map(|event| event.example));
     let mut others = BTreeMap::new();
     // Later entries overwrite earlier ones, so each rule links to the first finding that has it.
@@ -201,7 +202,7 @@ fn main_rule(example: &Example) -> Option<&str> {
     example.verdict.rules.iter().max_by_key(|rule| rule.severity).map(|rule| rule.title.as_str())
 }
 
-pub(super) fn raw(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
+pub(super) fn raw(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Html {
     let mut examples: Vec<&Example> = evidence
         .iter()
         .map(|event| event.example)
@@ -225,7 +226,7 @@ pub(super) fn raw(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
     panel("raw", "Raw records", &format!("{} of {}", examples.len(), number(total)), &body)
 }
 
-fn raw_record(case: &Case<'_>, example: &Example, is_expanded: bool) -> Markup {
+fn raw_record(case: &Case<'_>, example: &Example, is_expanded: bool) -> Html {
     let context = example.context.iter().map(|(name, value)| (name.to_string(), value.to_string()));
     let fields: Vec<_> = record_fields(example).into_iter().chain(context).collect();
     let line = html! { pre { (visible_record(&example.raw)) } };

@@ -14,7 +14,7 @@ use formatting::{list, number, plural, visible};
 use incidents::{
     Activity, ClosingReason, CommentId, HistoryItem, IncidentId, MAX_COMMENT_BYTES, TriageStatus,
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeSet;
 
 /// The number of findings that the form for splitting lists.
@@ -35,7 +35,7 @@ const REASONS: [(ClosingReason, &str, Option<&str>, &str); 5] = [
 ];
 
 /// Renders a form of `/do/incident`, which is disabled for a user who may not triage.
-pub(super) fn form(case: &Case<'_>, id: &str, fields: &Markup) -> Markup {
+pub(super) fn form(case: &Case<'_>, id: &str, fields: &Html) -> Html {
     html! {
         form id=(id) method="post" action="/do/incident" {
             input type="hidden" name="back" value=(case.url());
@@ -46,7 +46,7 @@ pub(super) fn form(case: &Case<'_>, id: &str, fields: &Markup) -> Markup {
 }
 
 /// Renders the buttons that change the status of the selected findings.
-fn status_fields(case: &Case<'_>) -> Markup {
+fn status_fields(case: &Case<'_>) -> Html {
     let ids: Vec<String> = case.selected.iter().map(|finding| finding.id.to_string()).collect();
     let count = plural(case.selected.len() as u64, "finding", "findings");
     let is_contained = case.incident.contained_at.is_some();
@@ -74,7 +74,7 @@ fn status_fields(case: &Case<'_>) -> Markup {
     }
 }
 
-fn merge_fields(related: &[Related<'_>]) -> Markup {
+fn merge_fields(related: &[Related<'_>]) -> Html {
     html! {
         label.field {
             span { "ID of the other incident" }
@@ -90,7 +90,7 @@ fn merge_fields(related: &[Related<'_>]) -> Markup {
     }
 }
 
-pub(super) fn actions(api: &Console, case: &Case<'_>, related: &[Related<'_>]) -> Markup {
+pub(super) fn actions(api: &Console, case: &Case<'_>, related: &[Related<'_>]) -> Html {
     let incident = case.incident;
     let selected = case.selected.len() as u64;
     let total = incident.findings().count() as u64;
@@ -122,7 +122,7 @@ pub(super) fn actions(api: &Console, case: &Case<'_>, related: &[Related<'_>]) -
     panel("next", "Triage", &status_label(incident), &body)
 }
 
-fn splitting(case: &Case<'_>) -> Markup {
+fn splitting(case: &Case<'_>) -> Html {
     // The list is limited. A finding's own page offers those of its entity and class, so that every
     // finding of a large incident is reachable.
     let offered = if case.opened.is_some() { &case.selected } else { &case.findings };
@@ -172,7 +172,7 @@ pub fn assignable_users(api: &Console, request: &PageRequest) -> BTreeSet<Text> 
     users
 }
 
-fn assignment(api: &Console, case: &Case<'_>) -> Markup {
+fn assignment(api: &Console, case: &Case<'_>) -> Html {
     let users = assignable_users(api, case.request);
     let assignees = &case.incident.assignees;
     let names: Vec<String> = assignees.iter().map(|name| visible(name)).collect();
@@ -200,7 +200,7 @@ fn assignment(api: &Console, case: &Case<'_>) -> Markup {
     }
 }
 
-fn closing(case: &Case<'_>, count: &str) -> Markup {
+fn closing(case: &Case<'_>, count: &str) -> Html {
     html! {
         details #closing {
             summary data-key="c" { span { "Close" } i { kbd { "c" } } }
@@ -230,7 +230,7 @@ fn closing(case: &Case<'_>, count: &str) -> Markup {
 
 /// Renders the offer to close the selected findings and to add exceptions, which keep the same
 /// activity from being reported again. `count` is a phrase such as "3 findings".
-fn suppression(case: &Case<'_>, count: &str) -> Markup {
+fn suppression(case: &Case<'_>, count: &str) -> Html {
     html! {
         details #suppressing {
             summary data-key="s" { span { "Suppress and close" } i { kbd { "s" } } }
@@ -274,14 +274,14 @@ fn suppression(case: &Case<'_>, count: &str) -> Markup {
     }
 }
 
-pub(super) fn next_steps(case: &Case<'_>) -> Markup {
+pub(super) fn next_steps(case: &Case<'_>) -> Html {
     let steps = case.incident.summary.steps();
     let body = html! { div.body { ol.advice { @for step in steps { li { (visible(step)) } } } } };
     panel("advice", "Next steps", "", &body)
 }
 
 /// Renders the ID of an incident that was merged into this one, with a button to undo the merge.
-pub(super) fn alias(case: &Case<'_>, alias: IncidentId) -> Markup {
+pub(super) fn alias(case: &Case<'_>, alias: IncidentId) -> Html {
     let fields = html! {
         div.inline {
             span.mono { (alias) }
@@ -295,7 +295,7 @@ pub(super) fn alias(case: &Case<'_>, alias: IncidentId) -> Markup {
 }
 
 /// Renders the comment form, and below it the history from the latest entry.
-pub(super) fn history(case: &Case<'_>, history: &Loaded<Vec<HistoryItem>>) -> Markup {
+pub(super) fn history(case: &Case<'_>, history: &Loaded<Vec<HistoryItem>>) -> Html {
     let write = html! {
         label.field {
             span.sr { "Comment" }
@@ -316,7 +316,7 @@ pub(super) fn history(case: &Case<'_>, history: &Loaded<Vec<HistoryItem>>) -> Ma
     panel("history", "History", &plural(case.incident.comments, "comment", "comments"), &body)
 }
 
-fn entry(case: &Case<'_>, item: &HistoryItem) -> Markup {
+fn entry(case: &Case<'_>, item: &HistoryItem) -> Html {
     let comment = match &item.activity {
         Activity::Comment { id, text: Some(text), .. } => Some((*id, text)),
         _ => None,
@@ -338,7 +338,7 @@ fn entry(case: &Case<'_>, item: &HistoryItem) -> Markup {
 }
 
 /// Renders the form with which the author edits or erases a comment, or an administrator erases it.
-fn comment_form(case: &Case<'_>, id: CommentId, text: &str, is_own: bool) -> Markup {
+fn comment_form(case: &Case<'_>, id: CommentId, text: &str, is_own: bool) -> Html {
     let fields = html! {
         input type="hidden" name="comment" value=(id);
         @if is_own {

@@ -3,7 +3,7 @@
 use crate::forms::{ActionPlan, ApiCall, Form, Plan};
 use crate::{Console, PageRequest};
 use coordination::control_log::access::AuthenticatedCaller;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::json;
 
 /// Returns the user's default filter. A node that is shutting down has none, and shows everything.
@@ -22,7 +22,7 @@ pub(super) fn apply(request: &PageRequest, filter: Option<&str>) -> PageRequest 
 }
 
 /// Offers to save the current search, or says that it is the default filter.
-pub(super) fn controls(request: &PageRequest, filter: Option<&str>) -> Markup {
+pub(super) fn controls(request: &PageRequest, filter: Option<&str>) -> Html {
     let current = request.param("q").trim();
     html! {
         @if !current.is_empty() {

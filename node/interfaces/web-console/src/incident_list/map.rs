@@ -8,7 +8,7 @@ use crate::PageRequest;
 use domain::{Filings, Severity};
 use formatting::{number, plural};
 use incidents::IncidentRecord;
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -85,7 +85,7 @@ fn source_countries(incident: &IncidentRecord, filings: &Filings) -> BTreeSet<St
         .collect()
 }
 
-pub fn render(request: &PageRequest, incidents: &[&IncidentRecord], filings: &Filings) -> Markup {
+pub fn render(request: &PageRequest, incidents: &[&IncidentRecord], filings: &Filings) -> Html {
     let mut by_code = BTreeMap::<String, Country>::new();
     let mut unlocated = 0;
     for incident in incidents {
@@ -127,7 +127,7 @@ pub fn render(request: &PageRequest, incidents: &[&IncidentRecord], filings: &Fi
     }
 }
 
-fn draw(request: &PageRequest, countries: &[Country]) -> Markup {
+fn draw(request: &PageRequest, countries: &[Country]) -> Html {
     let most = countries.iter().map(|country| country.incidents).max().unwrap_or(1);
     // The area of a circle is proportional to its count.
     let radius = |count: u64| (MAX_RADIUS * (count as f64 / most as f64).sqrt()).max(MIN_RADIUS);
@@ -150,7 +150,7 @@ fn draw(request: &PageRequest, countries: &[Country]) -> Markup {
     }
 }
 
-fn table(request: &PageRequest, countries: &[Country]) -> Markup {
+fn table(request: &PageRequest, countries: &[Country]) -> Html {
     html! {
         div { table.plain {
             thead { tr {

@@ -11,11 +11,11 @@ use admin::query::quote;
 use coordination::roles::Resource;
 use formatting::{number, plural, visible};
 use incidents::{ClosingReason, IncidentRecord};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 const PAGE_SIZE: usize = 50;
 
-pub(super) fn render(api: &Console, request: &PageRequest, all: &[&IncidentRecord]) -> Markup {
+pub(super) fn render(api: &Console, request: &PageRequest, all: &[&IncidentRecord]) -> Html {
     let last_page = all.len().saturating_sub(1) / PAGE_SIZE * PAGE_SIZE;
     let from = request.param("from").parse().unwrap_or(0).min(last_page);
     let caption = match request.param("view") {
@@ -63,7 +63,7 @@ pub(super) fn render(api: &Console, request: &PageRequest, all: &[&IncidentRecor
     }
 }
 
-fn headings(request: &PageRequest) -> Markup {
+fn headings(request: &PageRequest) -> Html {
     let heading = |order: Order| {
         // `None` unless the list is sorted by this column. A second click reverses the order.
         let is_reversed = Order::requested(request)
@@ -91,7 +91,7 @@ fn headings(request: &PageRequest) -> Markup {
     }
 }
 
-fn row(api: &Console, request: &PageRequest, incident: &IncidentRecord) -> Markup {
+fn row(api: &Console, request: &PageRequest, incident: &IncidentRecord) -> Html {
     let summary = &incident.summary;
     let now = api.wall();
     let next = api.response_targets.deadlines(incident).min_by_key(|deadline| deadline.due_at);
@@ -139,7 +139,7 @@ fn row(api: &Console, request: &PageRequest, incident: &IncidentRecord) -> Marku
     }
 }
 
-fn bulk_actions(api: &Console, request: &PageRequest) -> Markup {
+fn bulk_actions(api: &Console, request: &PageRequest) -> Html {
     if !request.can_write(Resource::Threats) {
         return html! { div.bulk { (not_allowed(request)) } };
     }

@@ -4,7 +4,7 @@ use crate::PageRequest;
 use crate::forms::{ActionPlan, ApiCall, Form};
 use crate::widgets::{not_allowed, with_code_spans};
 use coordination::roles::Resource;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::json;
 
 /// A service, with the name and label of each of its settings.
@@ -42,7 +42,7 @@ const SERVICES: [ServiceForm; 2] = [
     },
 ];
 
-pub fn panel(request: &PageRequest) -> Markup {
+pub fn panel(request: &PageRequest) -> Html {
     html! {
         section.panel #identity aria-labelledby="identity-title" {
             header { h2 #identity-title { "Allow disabling accounts" } }
@@ -59,7 +59,7 @@ pub fn panel(request: &PageRequest) -> Markup {
     }
 }
 
-fn form(request: &PageRequest, service: &ServiceForm) -> Markup {
+fn form(request: &PageRequest, service: &ServiceForm) -> Html {
     let can_write = request.can_write(Resource::Playbooks);
     let field = |(name, label): (&str, &str), kind: &str, is_required: bool| {
         html! {

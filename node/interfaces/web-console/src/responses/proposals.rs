@@ -4,7 +4,7 @@ use super::{MAX_DETAILED_RUNS, is_open, role_hint, title};
 use crate::PageRequest;
 use coordination::roles::Resource;
 use formatting::{plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use response_service::message::{PlaybookProposal, RunSummary};
 
 /// Renders the playbooks recommended for a finding, below the earlier `runs` for its entity.
@@ -14,7 +14,7 @@ pub fn proposals(
     finding: &str,
     all: &[PlaybookProposal],
     runs: &[RunSummary],
-) -> Markup {
+) -> Html {
     let can_write = request.can_write(Resource::Approvals);
     let offered = all.iter().filter(|proposal| !runs.iter().any(|run| is_pending(proposal, run)));
     let (eligible, others): (Vec<_>, Vec<_>) = offered.partition(|proposal| proposal.is_eligible);
@@ -84,7 +84,7 @@ fn proposal_details(
     finding: &str,
     is_best: bool,
     can_write: bool,
-) -> Markup {
+) -> Html {
     // A node of an earlier release names no finding.
     let finding = if proposal.finding.is_empty() { finding } else { &proposal.finding };
     html! {

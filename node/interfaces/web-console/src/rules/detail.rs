@@ -9,7 +9,7 @@ use admin::rules::{MAX_TEXT_BYTES, Rule, RuleCatalog, RuleTest};
 use coordination::roles::Resource;
 use domain::technique;
 use formatting::{number, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// A submitted editor form, whose text is shown again with the test result or the error.
 pub struct Submission<'f> {
@@ -66,7 +66,7 @@ fn not_found(name: &str) -> PageContent {
     PageContent::unavailable("Rules", "whole", "Rule not found", panel)
 }
 
-fn head(rule: &Rule, can_edit: bool) -> Markup {
+fn head(rule: &Rule, can_edit: bool) -> Html {
     html! {
         div.head #head {
             div {
@@ -89,7 +89,7 @@ fn head(rule: &Rule, can_edit: bool) -> Markup {
 
 /// Renders the hidden fields that name the rule. `revision` is a hash of the text that the user
 /// saw, by which the API refuses to overwrite somebody else's change.
-fn identity(rule: &Rule, revision: &str) -> Markup {
+fn identity(rule: &Rule, revision: &str) -> Html {
     html! {
         input type="hidden" name="id" value=(rule.id);
         input type="hidden" name="revision" value=(revision);
@@ -97,7 +97,7 @@ fn identity(rule: &Rule, revision: &str) -> Markup {
     }
 }
 
-async fn summary(api: &Console, catalog: &RuleCatalog, rule: &Rule) -> Markup {
+async fn summary(api: &Console, catalog: &RuleCatalog, rule: &Rule) -> Html {
     let hits = count_hits(api, &[rule]).await.map(|hits| hits[0]);
     // A correlation rule counts the matches of other rules. Both directions are listed.
     let counts_rule =
@@ -146,7 +146,7 @@ async fn summary(api: &Console, catalog: &RuleCatalog, rule: &Rule) -> Markup {
 }
 
 /// Renders the form that edits and tests a rule. `denial` is the reason why the user cannot save.
-fn editor(rule: &Rule, denial: Option<&str>, submitted: Option<&Submission<'_>>) -> Markup {
+fn editor(rule: &Rule, denial: Option<&str>, submitted: Option<&Submission<'_>>) -> Html {
     let field = |name| submitted.and_then(|submitted| submitted.form.get(name));
     let can_edit = denial.is_none() && rule.is_editable();
     let save_note = match denial {
@@ -214,7 +214,7 @@ fn editor(rule: &Rule, denial: Option<&str>, submitted: Option<&Submission<'_>>)
 }
 
 /// Renders the fields that try the rule on pasted records or on the archive, and the last result.
-fn test_panel(rule: &Rule, submitted: Option<&Submission<'_>>) -> Markup {
+fn test_panel(rule: &Rule, submitted: Option<&Submission<'_>>) -> Html {
     let field = |name| submitted.and_then(|submitted| submitted.form.get(name));
     let trial = submitted.and_then(|submitted| submitted.outcome.as_ref().ok());
 
@@ -251,6 +251,6 @@ fn test_panel(rule: &Rule, submitted: Option<&Submission<'_>>) -> Markup {
     }
 }
 
-fn listing(title: &str, yaml: &str) -> Markup {
+fn listing(title: &str, yaml: &str) -> Html {
     html! { div.rule-original { h2 { (title) } pre tabindex="0" { (yaml) } } }
 }

@@ -9,7 +9,7 @@ use crate::{Console, PageContent};
 use admin::rules::{RuleCatalog, TacticCoverage, TechniqueCoverage};
 use domain::technique;
 use formatting::{plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeSet;
 
 /// The number of missing log sources that a cell names.
@@ -59,7 +59,7 @@ const fn is_covered(technique: &TechniqueCoverage) -> bool {
 }
 
 /// Renders one tactic. `knows_logs` is false if the arriving log types could not be fetched.
-fn column(coverage: &TacticCoverage, knows_logs: bool) -> Markup {
+fn column(coverage: &TacticCoverage, knows_logs: bool) -> Html {
     let TacticCoverage { tactic, techniques } = coverage;
     let (mut with_rules, without): (Vec<_>, Vec<_>) =
         techniques.iter().partition(|(_, coverage)| coverage.enabled > 0);
@@ -83,7 +83,7 @@ fn column(coverage: &TacticCoverage, knows_logs: bool) -> Markup {
     }
 }
 
-fn cell(id: &str, coverage: &TechniqueCoverage, knows_logs: bool) -> Markup {
+fn cell(id: &str, coverage: &TechniqueCoverage, knows_logs: bool) -> Html {
     let &TechniqueCoverage { enabled, covered, ref missing, .. } = coverage;
     let rules = plural(enabled, "rule", "rules");
     let needed: Vec<_> = missing.iter().take(MAX_NEEDED_SHOWN).map(String::as_str).collect();

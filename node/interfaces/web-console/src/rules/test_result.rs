@@ -3,9 +3,9 @@
 use crate::widgets::{icon, yes_no};
 use admin::rules::{Mismatch, Rule, RuleTest, describe_actual};
 use formatting::{plural, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub fn render(rule: &Rule, test: &RuleTest) -> Markup {
+pub fn render(rule: &Rule, test: &RuleTest) -> Html {
     let RuleTest { summary, closest, malformed, counted } = test;
     let records = plural(summary.records, "record", "records");
     let (mark, verdict) = match (summary.records, summary.matches) {
@@ -40,7 +40,7 @@ pub fn render(rule: &Rule, test: &RuleTest) -> Markup {
 
 /// Shows which parts of a Sigma rule hold for the record: its log source, each item of each
 /// selection, and its condition.
-fn mismatch(Mismatch { record, diagnosis, fields }: &Mismatch) -> Markup {
+fn mismatch(Mismatch { record, diagnosis, fields }: &Mismatch) -> Html {
     let check = |holds: bool, expected: &str, actual: Option<String>| {
         html! {
             li {

@@ -3,14 +3,14 @@
 use crate::PageRequest;
 use admin::IMPORTANT_CHANNELS;
 use formatting::{list, number, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use node_health::source_monitor::SourceList;
 
 const MAX_ROWS: usize = 50;
 
 /// Renders the hosts that match the filter `q`, those that lack the most channels first. Returns
 /// `None` if there are none.
-pub fn panel(request: &PageRequest, all: &SourceList) -> Option<Markup> {
+pub fn panel(request: &PageRequest, all: &SourceList) -> Option<Html> {
     let wanted = request.param("q").trim().to_lowercase();
     let mut hosts: Vec<_> =
         all.missing_channels.iter().filter(|(host, _)| host.contains(&wanted)).collect();

@@ -5,7 +5,7 @@
 use crate::widgets::{error_panel, freshness};
 use crate::{Console, PageRequest};
 use formatting::{list, number, percent};
-use maud::{Markup, html};
+use maud::{Html, html};
 use observability::health::MissingSourceField;
 
 const MAX_ROWS: usize = 50;
@@ -23,7 +23,7 @@ impl Row<'_> {
 }
 
 /// Renders the missing fields of the sources that match the filter `q`, the largest shares first.
-pub async fn panel(api: &Console, request: &PageRequest) -> Markup {
+pub async fn panel(api: &Console, request: &PageRequest) -> Html {
     let cached = api.diagnostics().await;
     let Some(reports) = cached.value.as_deref() else {
         return error_panel("missing-fields", cached.error.as_deref());
@@ -68,7 +68,7 @@ pub async fn panel(api: &Console, request: &PageRequest) -> Markup {
     }
 }
 
-fn table(rows: &[Row<'_>]) -> Markup {
+fn table(rows: &[Row<'_>]) -> Html {
     html! {
         div.scroll { table.cards.sources {
             thead { tr {

@@ -2,12 +2,12 @@
 
 use crate::{Console, PageRequest};
 use formatting::{number, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 const MAX_ROWS: usize = 50;
 
 /// Renders the changes in the sources that match the filter `q`. It is hidden if there are none.
-pub async fn panel(api: &Console, request: &PageRequest) -> Markup {
+pub async fn panel(api: &Console, request: &PageRequest) -> Html {
     let cached = api.diagnostics().await;
     let reports = cached.value.iter().flat_map(|nodes| nodes.values().flatten());
     let wanted = request.param("q").trim().to_lowercase();

@@ -1,7 +1,7 @@
 //! The page that documents the API.
 
 use super::with_code_spans;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde_json::Value;
 
 /// One operation of an OpenAPI document.
@@ -25,7 +25,7 @@ fn routes_with_tag<'a>(spec: &'a Value, tag: &str) -> Vec<Route<'a>> {
 
 /// Renders the body of the page from an OpenAPI document, with a section for each tag and its
 /// description.
-pub fn render_docs(spec: &Value, tags: &[(&str, &str)]) -> Markup {
+pub fn render_docs(spec: &Value, tags: &[(&str, &str)]) -> Html {
     html! {
         main.docs {
             p.path { a href="/" { "Console" } " /" }
@@ -52,7 +52,7 @@ pub fn render_docs(spec: &Value, tags: &[(&str, &str)]) -> Markup {
     }
 }
 
-fn render_description(item: &Value) -> Markup {
+fn render_description(item: &Value) -> Html {
     with_code_spans(text(&item["description"]))
 }
 
@@ -60,7 +60,7 @@ fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-fn render_route(route: Route<'_>, spec: &Value) -> Markup {
+fn render_route(route: Route<'_>, spec: &Value) -> Html {
     let Route { method, path, operation } = route;
     let parameters = operation["parameters"].as_array().map(Vec::as_slice).unwrap_or_default();
     let body_schema = &operation["requestBody"]["content"]["application/json"]["schema"];
@@ -108,7 +108,7 @@ fn referenced_name(schema: &Value) -> &str {
 
 /// Renders the properties of a schema as a table. An array shows those of its items, and a union
 /// gets one table per variant.
-fn render_fields(schema: &Value, spec: &Value) -> Markup {
+fn render_fields(schema: &Value, spec: &Value) -> Html {
     let resolve = |schema: &Value| {
         spec["components"]["schemas"].get(referenced_name(schema)).unwrap_or(schema).clone()
     };

@@ -2,17 +2,11 @@
 
 use crate::widgets::icon;
 use formatting::{number, plural};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Renders the heading and the filter. Of the `count` entries ever written, the control log still
 /// has `retained`; `spooled` more wait for a quorum. `broken` describes a defect of the hash chain.
-pub fn head(
-    filter: &str,
-    count: u64,
-    retained: u64,
-    spooled: u64,
-    broken: Option<String>,
-) -> Markup {
+pub fn head(filter: &str, count: u64, retained: u64, spooled: u64, broken: Option<String>) -> Html {
     let headline = match (&broken, count) {
         (Some(_), _) => "The audit log has been modified".to_owned(),
         (None, 0) => "No changes yet".to_owned(),

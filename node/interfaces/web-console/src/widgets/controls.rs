@@ -1,7 +1,7 @@
 //! The page of audit evidence.
 
 use crate::widgets::{icon, url_encode};
-use maud::{Markup, html};
+use maud::{Html, html};
 use report::controls::{ControlEvidence, DISCLAIMER, EvidenceSection, Framework};
 
 /// The rows of a table that the page shows.
@@ -13,7 +13,7 @@ pub fn head(
     from: &str,
     to: &str,
     evidence: Option<&ControlEvidence>,
-) -> Markup {
+) -> Html {
     let query =
         format!("controls={}&from={}&to={}", framework.key(), url_encode(from), url_encode(to));
 
@@ -56,7 +56,7 @@ pub fn head(
     }
 }
 
-pub fn section(section: &EvidenceSection) -> Markup {
+pub fn section(section: &EvidenceSection) -> Html {
     let id = format!("evidence-{}", section.id);
     html! {
         section.panel id=(id) aria-labelledby={ (id) "-title" } {

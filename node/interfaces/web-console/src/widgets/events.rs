@@ -15,7 +15,7 @@ use crate::widgets::{empty_state, icon, plot, url_encode};
 use domain::Timestamp;
 use domain::entity::Entity;
 use formatting::{number, plural, truncate, visible, visible_record};
-use maud::{Markup, html};
+use maud::{Html, html};
 use search::{BacktestReport, Gap, HitCount, SearchRequest, SearchResponse, Table, quote};
 
 /// The time before and after a finding that "events around this" shows, in seconds.
@@ -106,7 +106,7 @@ pub fn url(path: &str, request: &SearchRequest) -> String {
 }
 
 /// Links a value to the search that is narrowed to it.
-fn narrow(request: &SearchRequest, field: &str, value: &str) -> Markup {
+fn narrow(request: &SearchRequest, field: &str, value: &str) -> Html {
     let query = refine::add_term(&request.query, &refine::term(field, value));
     let label = if value.is_empty() { "(none)".to_owned() } else { visible(&truncate(value, 120)) };
     html! { a href=(query_url(request, query)) { (label) } }
@@ -117,7 +117,7 @@ fn query_url(request: &SearchRequest, query: String) -> String {
     url("/events", &SearchRequest { query, after: None, ..request.clone() })
 }
 
-pub fn introduction() -> Markup {
+pub fn introduction() -> Html {
     html! {
         section.panel #event-help {
             header { h2 { "Examples" } }
@@ -138,7 +138,7 @@ pub fn introduction() -> Markup {
 }
 
 /// Renders the parts of the archive that the search could not cover.
-fn gaps(missing: &[Gap]) -> Markup {
+fn gaps(missing: &[Gap]) -> Html {
     html! {
         @if !missing.is_empty() {
             div.say.warn #missing role="status" {
@@ -153,7 +153,7 @@ fn gaps(missing: &[Gap]) -> Markup {
 }
 
 /// Renders the main column: the total with its histogram, and the table or the events.
-pub fn results(request: &SearchRequest, found: &SearchResponse) -> Vec<Markup> {
+pub fn results(request: &SearchRequest, found: &SearchResponse) -> Vec<Html> {
     let mut panels = vec![total_panel(request, found)];
     if found.matched > 0 {
         match &found.table {
@@ -166,7 +166,7 @@ pub fn results(request: &SearchRequest, found: &SearchResponse) -> Vec<Markup> {
     panels
 }
 
-fn total_panel(request: &SearchRequest, found: &SearchResponse) -> Markup {
+fn total_panel(request: &SearchRequest, found: &SearchResponse) -> Html {
     let interval = found.interval_secs.unwrap_or(1);
     let zoom = |start: i64| {
         let since = Some(format_secs(start));
@@ -211,7 +211,7 @@ fn total_panel(request: &SearchRequest, found: &SearchResponse) -> Markup {
 }
 
 /// Renders counts by value. Each value, except a time, links to the search for its events.
-fn counts(id: &str, request: &SearchRequest, Table { fields, rows }: &Table) -> Markup {
+fn counts(id: &str, request: &SearchRequest, Table { fields, rows }: &Table) -> Html {
     html! {
         section.panel.counts id=(id) {
             table {
@@ -246,12 +246,12 @@ fn counts(id: &str, request: &SearchRequest, Table { fields, rows }: &Table) -> 
 }
 
 /// Renders the most frequent values of the key fields, and the fields of the listed events.
-pub fn summaries(request: &SearchRequest, found: &SearchResponse) -> Vec<Markup> {
+pub fn summaries(request: &SearchRequest, found: &SearchResponse) -> Vec<Html> {
     let summary = |table: &Table| counts(&format!("top-{}", table.fields.concat()), request, table);
     found.summaries.iter().map(summary).chain(fields::list(request, found)).collect()
 }
 
-pub fn save_form(query: &str) -> Markup {
+pub fn save_form(query: &str) -> Html {
     html! {
         form.panel #save-rule method="post" action="/events" data-whole {
             header { h2 { "Save as a rule" } }
@@ -276,7 +276,7 @@ pub fn save_form(query: &str) -> Markup {
 }
 
 /// Renders a backtest's hits by day or by entity, or nothing without any.
-fn hit_table(title: &str, counts: &[HitCount], label: impl Fn(&HitCount) -> Markup) -> Markup {
+fn hit_table(title: &str, counts: &[HitCount], label: impl Fn(&HitCount) -> Html) -> Html {
     html! {
         @if !counts.is_empty() {
             table {
@@ -291,7 +291,7 @@ fn hit_table(title: &str, counts: &[HitCount], label: impl Fn(&HitCount) -> Mark
     }
 }
 
-pub fn backtest(report: &BacktestReport) -> Markup {
+pub fn backtest(report: &BacktestReport) -> Html {
     let search_link = |entity: &HitCount| {
         html! {
             a href=(search_url(&quote(&entity.name))) { (visible(&entity.name)) }

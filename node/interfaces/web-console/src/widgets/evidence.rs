@@ -8,7 +8,7 @@ use crate::widgets::{bar, severity_tag, url_encode};
 use domain::{Ballot, Contribution, Example, RuleHit};
 use features::window_fields::{WINDOW_FIELDS, WINDOW_PREFIX, WindowField};
 use formatting::{number, truncate, value, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use models::counterfactual::{FeatureChange, FeatureValue};
 use models::descriptions::describe_column;
 use pipeline::explanation::{ExplainedVerdict, ModelExplanation};
@@ -44,7 +44,7 @@ fn rarity(tail: f32) -> String {
     if rounded < 2.0 { "common".into() } else { format!("1 in {}", number(rounded as u64)) }
 }
 
-pub fn votes(example: &Example) -> Markup {
+pub fn votes(example: &Example) -> Html {
     if let Some(vote) = pretrained_vote(&example.verdict) {
         return html! { p.note { (vote) } };
     }
@@ -97,7 +97,7 @@ pub fn votes(example: &Example) -> Markup {
 }
 
 /// Renders the matched rules and their matching fields, most severe first.
-pub fn rules(hits: &[RuleHit], is_linked: bool) -> Markup {
+pub fn rules(hits: &[RuleHit], is_linked: bool) -> Html {
     let mut all: Vec<&RuleHit> = hits.iter().collect();
     all.sort_by_key(|hit| std::cmp::Reverse(hit.severity));
     let (first, others) = all.split_at(all.len().min(MAX_EXPANDED_RULES));
@@ -114,7 +114,7 @@ pub fn rules(hits: &[RuleHit], is_linked: bool) -> Markup {
 }
 
 /// Renders a rule's title, as a link to the rule if `is_linked`.
-pub fn rule_link(title: &str, is_linked: bool) -> Markup {
+pub fn rule_link(title: &str, is_linked: bool) -> Html {
     let name = html! { b { (visible(title)) } };
     if is_linked {
         html! { a href={ "/rules?rule=" (url_encode(title)) } { (name) } }
@@ -137,7 +137,7 @@ fn describe_field<'a>(field: &'a str, value: &str) -> (&'a str, String) {
     }
 }
 
-fn rule_item(hit: &RuleHit, is_linked: bool) -> Markup {
+fn rule_item(hit: &RuleHit, is_linked: bool) -> Html {
     // The rule set's version is irrelevant to this event.
     let fields = hit.fields.iter().filter(|(field, _)| field != "rule_set");
     html! {
@@ -169,7 +169,7 @@ fn observed_text(contribution: &Contribution) -> String {
 
 /// Renders a value against its baseline: a band from the 5th to the 95th percentile, with the
 /// median.
-fn range(contribution: &Contribution) -> Markup {
+fn range(contribution: &Contribution) -> Html {
     let Some(plot) = BaselinePlot::new(contribution, WIDTH, 5.0) else { return html! {} };
     let class = if plot.is_outside { "odd" } else { "v" };
 
@@ -185,7 +185,7 @@ fn range(contribution: &Contribution) -> Markup {
 }
 
 /// Renders the features that distinguish an event, most important first.
-pub fn features(all: &[Contribution]) -> Markup {
+pub fn features(all: &[Contribution]) -> Html {
     html! {
         @if !all.is_empty() {
             h3 { "Top features" }
@@ -212,7 +212,7 @@ pub fn features(all: &[Contribution]) -> Markup {
 }
 
 /// Renders the most convincing reason: the top feature whose value lies outside its baseline.
-pub fn main_reason(all: &[Contribution]) -> Option<Markup> {
+pub fn main_reason(all: &[Contribution]) -> Option<Html> {
     let found = all.iter().find(|contribution| {
         contribution
             .value
@@ -239,7 +239,7 @@ fn describe_change(change: &FeatureChange, columns: &[String]) -> String {
 
 /// Renders the changes that would have made the event benign (the counterfactual), each model's
 /// decision path and the nearest benign events.
-pub fn model_details(explained: &ExplainedVerdict) -> Markup {
+pub fn model_details(explained: &ExplainedVerdict) -> Html {
     let ModelExplanation::Decided { dossier, .. } = &explained.models else {
         let reason = match &explained.models {
             ModelExplanation::Learning => "Detected by rules only: the models were still training.",

@@ -1,7 +1,7 @@
 //! Renders a playbook run as a graph, with one row per step and edges between steps.
 
 use formatting::visible;
-use maud::{Markup, html};
+use maud::{Html, html};
 use response_service::message::RunGraphNode;
 
 /// The row height in pixels, which must match the stylesheet, followed by the lane width.
@@ -9,7 +9,7 @@ const ROW_HEIGHT: usize = 32;
 const LANE_WIDTH: usize = 24;
 
 /// Renders the graph next to a list that gives the same information as text.
-pub fn graph(vertices: &[RunGraphNode]) -> Markup {
+pub fn graph(vertices: &[RunGraphNode]) -> Html {
     // A step's lane is its nesting depth. `since` is the time of its last status change, which a
     // step that was never reached lacks.
     let x = |index: usize| vertices[index].step.depth * LANE_WIDTH + LANE_WIDTH / 2;

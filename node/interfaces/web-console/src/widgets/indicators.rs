@@ -4,7 +4,7 @@ use crate::PageRequest;
 use crate::cluster_cache::Cached;
 use crate::widgets::{age_indicator, coarse_duration, icon};
 use formatting::percent;
-use maud::{Markup, html};
+use maud::{Html, html};
 use node_health::source_monitor::{SourceState, SourceStatus};
 use std::time::Duration;
 
@@ -12,19 +12,19 @@ use std::time::Duration;
 const SLOW_STALE_AFTER: Duration = Duration::from_secs(40);
 
 /// Renders the freshness of data that is polled every 15 seconds.
-pub fn slow_freshness<T>(cached: &Cached<T>, now: Duration) -> Markup {
+pub fn slow_freshness<T>(cached: &Cached<T>, now: Duration) -> Html {
     let old = cached.value.as_ref().map(|_| now.saturating_sub(cached.fetched_at));
     // `age_indicator` would mark the data as stale after five seconds, so report a normal age as 0.
     age_indicator(old.map(|old| if old < SLOW_STALE_AFTER { Duration::ZERO } else { old }))
 }
 
 /// Renders the freshness of data that is polled every second.
-pub fn freshness<T>(cached: &Cached<T>, now: Duration) -> Markup {
+pub fn freshness<T>(cached: &Cached<T>, now: Duration) -> Html {
     age_indicator(cached.value.as_ref().map(|_| now.saturating_sub(cached.fetched_at)))
 }
 
 /// Renders a source's state, with the reason if it is degraded, or else its threshold for silence.
-pub fn source_state(source: &SourceStatus) -> Markup {
+pub fn source_state(source: &SourceStatus) -> Html {
     let seconds = |secs| coarse_duration(Duration::from_secs(secs));
     let (mark, class, word) = match source.state {
         SourceState::Silent => ("bad", "bad", "Silent"),
@@ -56,6 +56,6 @@ fn degraded_reason(source: &SourceStatus) -> String {
 }
 
 /// Renders the hint that explains disabled buttons.
-pub fn not_allowed(request: &PageRequest) -> Markup {
+pub fn not_allowed(request: &PageRequest) -> Html {
     html! { span.soft { "Your role " (request.role) " lacks permission; ask an analyst." } }
 }

@@ -1,6 +1,6 @@
 //! The region connectivity diagram: a box per region and an arrow per link direction.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeMap;
 use std::f64::consts::PI;
 
@@ -73,7 +73,7 @@ fn arrow_ends(from: Point, to: Point) -> [Point; 2] {
 }
 
 /// Draws the link between two box centers, crossed out if it is down.
-fn link_arrow(from: Point, to: Point, is_up: bool) -> Markup {
+fn link_arrow(from: Point, to: Point, is_up: bool) -> Html {
     let [start, end] = arrow_ends(from, to);
     let middle = Point { x: (start.x + end.x) / 2.0, y: (start.y + end.y) / 2.0 };
 
@@ -88,7 +88,7 @@ fn link_arrow(from: Point, to: Point, is_up: bool) -> Markup {
     }
 }
 
-pub fn map(regions: &[RegionBox<'_>], links: &LinkStates<'_>) -> Markup {
+pub fn map(regions: &[RegionBox<'_>], links: &LinkStates<'_>) -> Html {
     let position = |index: usize| center(index, regions.len());
     let down = links.iter().filter(|(_, is_up)| !**is_up);
     let broken: Vec<String> =

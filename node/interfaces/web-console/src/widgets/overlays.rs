@@ -1,11 +1,11 @@
 //! The banner and dialogs that every page has, hidden until they are needed.
 
 use crate::widgets::icon;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Renders the hidden connection-lost banner, with a link for each other node's name and origin.
 /// The console's script writes the details into `data-told`, and shows the links that respond.
-pub fn connection_lost_banner(others: &[(String, String)]) -> Markup {
+pub fn connection_lost_banner(others: &[(String, String)]) -> Html {
     html! {
         div.lost #lost hidden role="alert" {
             (icon("warn", ""))
@@ -17,7 +17,7 @@ pub fn connection_lost_banner(others: &[(String, String)]) -> Markup {
     }
 }
 
-pub fn search_dialog() -> Markup {
+pub fn search_dialog() -> Html {
     html! {
         dialog #find closedby="any" aria-label="Search" {
             form role="search" action="/search" { label.query {
@@ -31,7 +31,7 @@ pub fn search_dialog() -> Markup {
 }
 
 /// Renders the list of shortcuts, given the key and name of each page.
-pub fn shortcuts_dialog<'a>(items: impl Iterator<Item = (char, &'a str)>) -> Markup {
+pub fn shortcuts_dialog<'a>(items: impl Iterator<Item = (char, &'a str)>) -> Html {
     html! {
         dialog #help closedby="any" aria-labelledby="help-title" {
             h2 #help-title { "Keyboard shortcuts" }

@@ -8,7 +8,7 @@ use domain::Timestamp;
 use forecast::windows::CriticalWindow;
 use forecast::{Forecast, Measure, Outlook};
 use formatting::number;
-use maud::{Markup, html};
+use maud::{Html, html};
 use report::forecasting::series_label;
 use report::graphics::ChartScale;
 
@@ -44,7 +44,7 @@ impl Scale {
     }
 
     /// Renders `marks` on a grid, with the values and `unit` on one axis and `times` on the other.
-    fn figure(&self, unit: &str, description: &str, times: &[String], marks: &Markup) -> Markup {
+    fn figure(&self, unit: &str, description: &str, times: &[String], marks: &Html) -> Html {
         let height = self.height;
         html! {
             figure.chart {
@@ -95,7 +95,7 @@ pub fn hourly_chart(
     size: ChartSize,
     critical: &[CriticalWindow],
     now: Timestamp,
-) -> Markup {
+) -> Html {
     let values = outlook.series.values();
     let observed = &values[values.len().saturating_sub(size.past)..];
     let forecast = outlook.forecast.as_ref().ok();
@@ -143,7 +143,7 @@ pub fn hourly_chart(
 }
 
 /// Renders the recent event rate from (age in seconds, events per second) samples.
-pub fn rate_chart(samples: &[(f64, f64)], height: f64) -> Markup {
+pub fn rate_chart(samples: &[(f64, f64)], height: f64) -> Html {
     let max = samples.iter().map(|(_, value)| *value).fold(0.0, f64::max);
     let minutes = (samples.iter().map(|(age, _)| *age).fold(60.0, f64::max) / 60.0).ceil();
     // Only the vertical scale is used, so the 2 steps are a placeholder.
@@ -160,7 +160,7 @@ pub fn rate_chart(samples: &[(f64, f64)], height: f64) -> Markup {
 }
 
 /// Renders hourly risk scores up to the present, oldest first.
-pub fn risk_chart(scores: &[f64]) -> Markup {
+pub fn risk_chart(scores: &[f64]) -> Html {
     let max = scores.iter().copied().fold(0.0, f64::max);
     let hours = scores.len().max(2) - 1;
     // Only the vertical scale is used. It reaches at least 10, so that a low risk looks low.
@@ -177,7 +177,7 @@ pub fn risk_chart(scores: &[f64]) -> Markup {
 }
 
 /// Renders counts by the start of their interval, in seconds. `link` returns an interval's URL.
-pub fn histogram(counts: &[(i64, u64)], interval: i64, link: impl Fn(i64) -> String) -> Markup {
+pub fn histogram(counts: &[(i64, u64)], interval: i64, link: impl Fn(i64) -> String) -> Html {
     let Some(((first, _), (last, _))) = counts.first().zip(counts.last()) else { return html! {} };
     let steps = (last - first) / interval + 1;
     let max = counts.iter().map(|(_, count)| *count).max().unwrap_or(0);
@@ -220,7 +220,7 @@ pub const fn measure_label(measure: Measure) -> &'static str {
     }
 }
 
-pub fn legend(forecast: Option<&Forecast>) -> Markup {
+pub fn legend(forecast: Option<&Forecast>) -> Html {
     html! {
         ul.key {
             li { i.l {} "observed" }

@@ -2,7 +2,7 @@
 
 use crate::widgets::{icon, reason_field, severity_tag};
 use formatting::{number, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use privacy::pseudonyms::{PAGE_SIZE, PseudonymousIncident};
 
 pub struct PseudonymPage {
@@ -16,7 +16,7 @@ pub struct PseudonymPage {
 }
 
 impl PseudonymPage {
-    pub fn render(&self) -> Markup {
+    pub fn render(&self) -> Html {
         let Self { incidents, closed, offset, .. } = self;
         let url =
             |closed: bool, offset: usize| format!("/pseudonyms?closed={closed}&offset={offset}");
@@ -59,7 +59,7 @@ impl PseudonymPage {
     }
 }
 
-fn reveal_form(action: &str) -> Markup {
+fn reveal_form(action: &str) -> Html {
     html! {
         form.panel method="post" action=(action) {
             header { h2 { "Reveal a name" } }
@@ -75,7 +75,7 @@ fn reveal_form(action: &str) -> Markup {
     }
 }
 
-fn panel(incident: &PseudonymousIncident) -> Markup {
+fn panel(incident: &PseudonymousIncident) -> Html {
     let findings = formatting::plural(incident.finding_count as u64, "finding", "findings");
 
     html! {

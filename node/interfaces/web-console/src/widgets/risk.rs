@@ -4,7 +4,7 @@ use crate::widgets::{empty_state, plot, severity_tag, short_time, url_encode};
 use domain::entity::Entity;
 use formatting::visible;
 use incidents::risk::{EntityRisk, RiskFinding};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Returns the address of the page that explains an entity's risk.
 pub fn risk_url(entity: &Entity) -> String {
@@ -17,7 +17,7 @@ fn name(risk: &EntityRisk) -> String {
 }
 
 /// Renders a field that opens the page of any host or account. `kind` says which of the two.
-fn lookup(kind: &str) -> Markup {
+fn lookup(kind: &str) -> Html {
     let label = format!("Look up {kind}");
     html! {
         form role="search" action="/entity" {
@@ -27,7 +27,7 @@ fn lookup(kind: &str) -> Markup {
 }
 
 /// `has_events` says whether hosts and accounts have pages, which need an archive.
-pub fn ranking(all: &[EntityRisk], has_events: bool) -> Markup {
+pub fn ranking(all: &[EntityRisk], has_events: bool) -> Html {
     html! {
         section.panel #ranking aria-labelledby="ranking-title" {
             header {
@@ -67,7 +67,7 @@ pub fn ranking(all: &[EntityRisk], has_events: bool) -> Markup {
     }
 }
 
-pub fn details(risk: &EntityRisk) -> Markup {
+pub fn details(risk: &EntityRisk) -> Html {
     html! {
         section.panel #risk aria-labelledby="risk-title" {
             header {

@@ -1,9 +1,9 @@
 //! Describes what each role can change.
 
 use coordination::roles::{Resource, Role};
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub fn panel() -> Markup {
+pub fn panel() -> Html {
     html! {
         section.panel #roles aria-labelledby="roles-title" {
             header { h2 #roles-title { "What each role can change" } }

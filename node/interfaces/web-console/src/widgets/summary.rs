@@ -1,9 +1,9 @@
 //! The tables of the manager's report.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use report::summary::Table;
 
-pub fn table(table: &Table) -> Markup {
+pub fn table(table: &Table) -> Html {
     let id = table.id;
     html! {
         section.panel id=(id) aria-labelledby={ (id) "-title" } {

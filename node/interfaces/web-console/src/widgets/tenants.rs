@@ -6,11 +6,11 @@ use api::{QueueTenant, TenantIncident, brand_style};
 use coordination::control_log::tenants::Brand;
 use domain::Timestamp;
 use formatting::{number, visible};
-use maud::{Markup, html};
+use maud::{Html, html};
 use report::graphics::FLAME;
 
 /// Renders the logo and name of a tenant, or else those of the product.
-pub fn brand(tenant: Option<&str>, brand: &Brand) -> Markup {
+pub fn brand(tenant: Option<&str>, brand: &Brand) -> Html {
     html! {
         @if let Some((tenant, logo)) = tenant.zip(brand.logo.as_ref()) {
             img src=(versioned_url(&format!("/t/{tenant}/logo.png"), logo)) alt="" height="22";
@@ -28,7 +28,7 @@ pub fn brand(tenant: Option<&str>, brand: &Brand) -> Markup {
 }
 
 /// Renders the most urgent incidents, out of `total`.
-pub fn queue(incidents: &[TenantIncident], total: usize, now: Timestamp) -> Markup {
+pub fn queue(incidents: &[TenantIncident], total: usize, now: Timestamp) -> Html {
     html! {
         section.panel #queue aria-labelledby="queue-title" {
             header {
@@ -79,7 +79,7 @@ pub fn queue(incidents: &[TenantIncident], total: usize, now: Timestamp) -> Mark
 
 /// Renders the user's tenants, each with the role and the number of incidents, which is `None` if
 /// the tenant could not be read.
-pub fn tenant_list(tenants: &[QueueTenant]) -> Markup {
+pub fn tenant_list(tenants: &[QueueTenant]) -> Html {
     html! {
         section.panel #tenants aria-labelledby="tenants-title" {
             header { h2 #tenants-title { "Your tenants" } }

@@ -77,7 +77,8 @@ fn write_value(
 }
 
 fn read_part(txn: &Snapshot, id: IncidentId, part: u32) -> Result<Option<Vec<u8>>> {
-    let Some(stored) = txn.open_table(PARTS)?.get((id.number(), part))? else { return Ok(None) };
+    let table = txn.open_table(PARTS)?;
+    let Some(stored) = table.get((id.number(), part))? else { return Ok(None) };
     let packed = record::open_bytes("parts", VERSION, &key_bytes(id, part), stored.value())?;
     zstd::decode_all(packed).map(Some).map_err(corrupt)
 }

@@ -409,8 +409,10 @@ pub(crate) mod tests {
         let (key, versions) = (file("key", &own.key), [&rustls::version::TLS13]);
         let mut roots = RootCertStore::empty();
         roots.add(CertificateDer::from_pem_slice(ca.certificate.as_bytes()).unwrap()).unwrap();
-        host::http::install_crypto_provider();
-        let client = ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
+        let provider = Arc::new(host::tls::crypto_provider());
+        let builder = ClientConfig::builder_with_provider(provider);
+        let builder = builder.with_safe_default_protocol_versions().unwrap();
+        let client = builder.with_root_certificates(roots).with_no_client_auth();
         let client = Arc::new(client);
         // The first server accepts any client; the second requires a client certificate.
         for clients in [None, Some(&*authorities)] {

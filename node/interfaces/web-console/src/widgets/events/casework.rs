@@ -6,12 +6,12 @@ use super::url;
 use formatting::{truncate, visible};
 use incidents::manual::MAX_TITLE_CHARS;
 use incidents::{IncidentRecord, MAX_COMMENT_BYTES};
-use maud::{Markup, html};
+use maud::{Html, html};
 use search::SearchRequest;
 use serde_json::json;
 
 /// Renders a button that submits an event with the page's form `#pin`.
-pub fn pin_button(time: &str, summary: &str, raw: &str) -> Markup {
+pub fn pin_button(time: &str, summary: &str, raw: &str) -> Html {
     let event =
         json!({ "time": time, "summary": summary, "raw": truncate(raw, MAX_COMMENT_BYTES) });
     html! {
@@ -20,7 +20,7 @@ pub fn pin_button(time: &str, summary: &str, raw: &str) -> Markup {
 }
 
 /// Renders the choice of the incident to which the buttons pin.
-pub fn pin_form(request: &SearchRequest, incidents: &[&IncidentRecord]) -> Markup {
+pub fn pin_form(request: &SearchRequest, incidents: &[&IncidentRecord]) -> Html {
     html! {
         form.panel #pin method="post" action="/do/incident" {
             input type="hidden" name="act" value="pin";
@@ -41,7 +41,7 @@ pub fn pin_form(request: &SearchRequest, incidents: &[&IncidentRecord]) -> Marku
 }
 
 /// Renders the form that opens an incident with the results.
-pub fn incident_form(request: &SearchRequest) -> Markup {
+pub fn incident_form(request: &SearchRequest) -> Html {
     html! {
         details.panel.collapsible #open-incident {
             summary { "Open an incident" }
@@ -66,7 +66,7 @@ pub fn incident_form(request: &SearchRequest) -> Markup {
 }
 
 /// Renders the hidden fields with which a form submits the current search, and returns to it.
-pub fn search_fields(request: &SearchRequest) -> Markup {
+pub fn search_fields(request: &SearchRequest) -> Html {
     html! {
         input type="hidden" name="back" value=(url("/events", request));
         input type="hidden" name="q" value=(request.query);

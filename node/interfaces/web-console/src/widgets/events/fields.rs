@@ -5,7 +5,7 @@
 use super::refine::term;
 use super::{entity_url, pin_button};
 use formatting::{plural, truncate, visible, visible_record};
-use maud::{Markup, html};
+use maud::{Html, html};
 use search::{FoundEvent, SearchRequest, SearchResponse, is_plain_field};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,7 +18,7 @@ const MAX_LIST_ITEMS: usize = 20;
 const MAX_FILTER_BYTES: usize = 1_024;
 
 /// Renders all fields of an event, followed by its record.
-pub(super) fn details(request: &SearchRequest, event: &FoundEvent) -> Markup {
+pub(super) fn details(request: &SearchRequest, event: &FoundEvent) -> Html {
     let table = html! {
         table.event-fields { tbody {
             @for (name, values) in &event.all_fields {
@@ -45,7 +45,7 @@ pub(super) fn details(request: &SearchRequest, event: &FoundEvent) -> Markup {
 }
 
 /// Renders the fields that the listed events have, each with its most frequent values.
-pub(super) fn list(request: &SearchRequest, found: &SearchResponse) -> Option<Markup> {
+pub(super) fn list(request: &SearchRequest, found: &SearchResponse) -> Option<Html> {
     let mut fields: BTreeMap<&str, BTreeMap<&str, usize>> = BTreeMap::new();
     for (name, values) in found.events.iter().flat_map(|event| &event.all_fields) {
         for value in BTreeSet::from_iter(values) {
@@ -73,7 +73,7 @@ pub(super) fn list(request: &SearchRequest, found: &SearchResponse) -> Option<Ma
     })
 }
 
-fn top_values(name: &str, counts: &BTreeMap<&str, usize>) -> Markup {
+fn top_values(name: &str, counts: &BTreeMap<&str, usize>) -> Html {
     let mut counts = Vec::from_iter(counts);
     counts.sort_by_key(|(_, count)| Reverse(**count));
     html! {
@@ -91,7 +91,7 @@ fn top_values(name: &str, counts: &BTreeMap<&str, usize>) -> Markup {
     }
 }
 
-fn linked_value(field: &str, value: &str) -> Markup {
+fn linked_value(field: &str, value: &str) -> Html {
     match field {
         "src_ip" | "dst_ip" => html! { a href=(entity_url("host", value)) { (visible(value)) } },
         "user" => html! { a href=(entity_url("account", value)) { (visible(value)) } },
@@ -99,7 +99,7 @@ fn linked_value(field: &str, value: &str) -> Markup {
     }
 }
 
-fn filter_buttons(field: &str, value: &str) -> Markup {
+fn filter_buttons(field: &str, value: &str) -> Html {
     if !is_plain_field(field) || value.len() > MAX_FILTER_BYTES {
         return html! {};
     }
@@ -111,25 +111,25 @@ fn filter_buttons(field: &str, value: &str) -> Markup {
     }
 }
 
-fn column_button(field: &str) -> Markup {
+fn column_button(field: &str) -> Html {
     html! { @if is_plain_field(field) { (button_of(None, "▥", "Toggle column", "column", field)) } }
 }
 
 /// Renders a button that repeats the current search through the page's hidden form `#refine`. Its
 /// `name` is `and` to add `value` as a term, or `column` to toggle that column.
-pub(super) fn button(symbol: &str, label: &str, name: &str, value: &str) -> Markup {
+pub(super) fn button(symbol: &str, label: &str, name: &str, value: &str) -> Html {
     button_of(Some("refine"), symbol, label, name, value)
 }
 
 /// Wraps a group of buttons in a form that does the same as `#refine`. Chromium's time grows with
 /// the square of the buttons of one form, and a page of events has over ten thousand.
-fn own_form(request: &SearchRequest, buttons: &Markup) -> Markup {
+fn own_form(request: &SearchRequest, buttons: &Html) -> Html {
     let search = super::form::current_search(request);
     html! { form method="get" action="/events" { (search) (buttons) } }
 }
 
 /// Renders a [`button`] of the form with this ID, or else of the form around it.
-fn button_of(form: Option<&str>, symbol: &str, label: &str, name: &str, value: &str) -> Markup {
+fn button_of(form: Option<&str>, symbol: &str, label: &str, name: &str, value: &str) -> Html {
     html! {
         button.refine form=[form] name=(name) value=(value) title=(label) aria-label=(label) {
             (symbol)

@@ -2,7 +2,7 @@
 
 use super::url;
 use domain::Timestamp;
-use maud::{Markup, html};
+use maud::{Html, html};
 use search::{KEYS, SearchRequest, SearchResponse, TimeRange, format_time, is_plain_field};
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ const PERIODS: [(&str, &str); 6] = [
     ("all", "Any time"),
 ];
 
-pub fn form(request: &SearchRequest, found: Option<&SearchResponse>, now: Timestamp) -> Markup {
+pub fn form(request: &SearchRequest, found: Option<&SearchResponse>, now: Timestamp) -> Html {
     // The console's script keeps the typed text of a form with the same ID. This ID depends on the
     // search, so that a new search replaces the form and its text.
     let id = format!("ask-{:x}", domain::entity::hash_bytes(url("", request).as_bytes()));
@@ -49,7 +49,7 @@ pub fn form(request: &SearchRequest, found: Option<&SearchResponse>, now: Timest
 }
 
 /// Renders the hidden fields that repeat a search.
-pub(super) fn current_search(request: &SearchRequest) -> Markup {
+pub(super) fn current_search(request: &SearchRequest) -> Html {
     html! {
         input type="hidden" name="q" value=(request.query);
         input type="hidden" name="since" value=[&request.since];
@@ -57,7 +57,7 @@ pub(super) fn current_search(request: &SearchRequest) -> Markup {
     }
 }
 
-fn time_picker(request: &SearchRequest, now: Timestamp) -> Markup {
+fn time_picker(request: &SearchRequest, now: Timestamp) -> Html {
     let current = request.until.is_none().then(|| request.since.as_deref().unwrap_or("all"));
     html! {
         div.chips #periods role="group" aria-label="Time range" {
@@ -79,7 +79,7 @@ fn time_picker(request: &SearchRequest, now: Timestamp) -> Markup {
 }
 
 /// Renders a bound, which may be an age such as `24h`, as a time like `2026-01-05T08:00:00`.
-fn date_input(label: &str, name: &str, bound: Option<&str>, now: Timestamp) -> Markup {
+fn date_input(label: &str, name: &str, bound: Option<&str>, now: Timestamp) -> Html {
     let range = bound.and_then(|bound| TimeRange::parse(Some(bound), None, now).ok());
     let time = range.map(|range| format_time(range.from));
     let whole_seconds = time.as_deref().and_then(|time| time.split(['.', 'Z']).next());

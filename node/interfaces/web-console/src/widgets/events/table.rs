@@ -6,13 +6,13 @@
 use super::refine::{DEFAULT_COLUMNS, term, toggle_sort};
 use super::{MAX_TABLE_ROWS, fields, query_url, url};
 use formatting::{number, truncate, visible_record};
-use maud::{Markup, html};
+use maud::{Html, html};
 use search::{Column, FoundEvent, Query, SUMMARY, SearchRequest, SearchResponse, TIME, cell_text};
 use serde_json::Value;
 
 const MAX_CELL_CHARS: usize = 600;
 
-pub(super) fn render(request: &SearchRequest, found: &SearchResponse) -> Markup {
+pub(super) fn render(request: &SearchRequest, found: &SearchResponse) -> Html {
     match Query::parse(&request.query) {
         Ok(query) if query.is_aggregation() => computed_rows(query.columns(), &found.rows),
         Ok(query) => events(request, &query, found),
@@ -20,7 +20,7 @@ pub(super) fn render(request: &SearchRequest, found: &SearchResponse) -> Markup 
     }
 }
 
-fn computed_rows(columns: &[Column], rows: &[Vec<Value>]) -> Markup {
+fn computed_rows(columns: &[Column], rows: &[Vec<Value>]) -> Html {
     let is_numeric = |index: usize| rows.iter().any(|row| row[index].is_number());
     html! {
         section.panel.counts #event-table {
@@ -49,7 +49,7 @@ fn computed_rows(columns: &[Column], rows: &[Vec<Value>]) -> Markup {
 }
 
 /// Renders one cell. If its column holds a field of the events, a button searches for its value.
-fn computed_cell(column: &Column, value: &Value) -> Markup {
+fn computed_cell(column: &Column, value: &Value) -> Html {
     let text = cell_text(value);
     let field = column.field.as_deref().filter(|field| ![TIME, SUMMARY].contains(field));
     html! {
@@ -63,7 +63,7 @@ fn computed_cell(column: &Column, value: &Value) -> Markup {
     }
 }
 
-fn events(request: &SearchRequest, query: &Query, found: &SearchResponse) -> Markup {
+fn events(request: &SearchRequest, query: &Query, found: &SearchResponse) -> Html {
     let defaults = DEFAULT_COLUMNS.map(String::from);
     let columns = if found.columns.is_empty() { &defaults[..] } else { &found.columns };
     let next = SearchRequest { after: found.next.clone(), ..request.clone() };
@@ -93,7 +93,7 @@ fn events(request: &SearchRequest, query: &Query, found: &SearchResponse) -> Mar
     }
 }
 
-fn heading(request: &SearchRequest, name: &str) -> Markup {
+fn heading(request: &SearchRequest, name: &str) -> Html {
     let sorted = query_url(request, toggle_sort(&request.query, name));
     html! {
         th scope="col" {
@@ -109,7 +109,7 @@ fn event_rows(
     event: &FoundEvent,
     columns: &[String],
     cells: Option<&Vec<Value>>,
-) -> Markup {
+) -> Html {
     // The cells of the default columns. The time is a placeholder, as it is taken from the event.
     let defaults = vec![Value::Null, event.headline().into()];
     let seconds = event.time.split(['.', 'Z']).next().unwrap_or_default().replace('T', " ");
