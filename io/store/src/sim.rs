@@ -278,6 +278,10 @@ impl StorageBackend for SimBackend {
         if std::mem::take(&mut disk.fail_sync) {
             let ops = std::mem::take(&mut disk.unsynced);
             disk.persist_partially(ops);
+            // The failed writes are never tried again. But the length is metadata, which any
+            // successful sync must store, or the data of that sync could not be read.
+            let length = disk.current.len() as u64;
+            disk.unsynced.push(Op::Length(length));
             return Err(Error::other("sync failed").into());
         }
         if !disk.ignore_sync {
