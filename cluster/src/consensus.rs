@@ -6,20 +6,24 @@
 
 mod election;
 mod error;
-mod heartbeats;
 pub mod limits;
 mod members;
+mod messages;
 mod network;
 mod node;
 mod participation;
+mod pipeline;
 mod profile;
 mod proposer;
 mod runtime;
+mod snapshots;
 mod storage;
 mod types;
 mod wire;
 
 pub use error::Error;
+#[cfg(test)]
+pub(crate) use messages::tests::vote_request;
 pub use network::RaftHandler;
 pub use node::{Consensus, ConsensusConfig, RaftRole, RaftStatus};
 pub use participation::{MissingVoters, Participation};

@@ -74,7 +74,6 @@ const HOST_EXEMPTIONS: &[(&str, &str)] = &[
     ("io/store/src/file.rs", "opens, locks and replaces the database's file"),
     ("io/store/src/journal.rs", "opens the journal's file"),
     ("io/store/src/sealed_file.rs", "reads and writes the blocks of both"),
-    ("cluster/src/consensus/network.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/consensus/node.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/consensus/election.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/control.rs", "tokio's clock, which simulations pause"),

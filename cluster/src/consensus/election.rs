@@ -1,10 +1,8 @@
 //! Election scheduling: voters that lose contact with the leader take turns as candidates.
 //!
-//! openraft 0.9 checks its random timeout only every 1.5 heartbeats, so two voters often become
-//! candidates at once. If the leader failed while writing, one of them often lacks its last entry.
-//! That candidate cannot win, waits twice the maximum timeout, and may block the other with its
-//! vote. With that scheme and 80 ms links, 8 of 30 killed leaders took six to nine seconds to
-//! replace instead of three.
+//! With random timeouts and slow links, two voters often become candidates at once. If the leader
+//! failed while writing, one of them often lacks its last entry. That candidate cannot win, and may
+//! block the other with its vote until a further timeout has passed.
 //!
 //! Here, voters take turns by id within the same bounds. openraft orders votes by term and then by
 //! id, so the later candidate of a term has the greater vote, and an earlier candidate with a
@@ -17,8 +15,8 @@
 
 use super::participation::{Participation, SharedParticipation};
 use super::profile::TimingProfile;
-use super::types::{NodeId, Raft};
-use openraft::{BasicNode, RaftState, ServerState};
+use super::types::{NodeId, Raft, Types};
+use openraft::{Instant as _, RaftState, ServerState};
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
 
@@ -47,13 +45,13 @@ struct ElectionState {
 }
 
 impl ElectionState {
-    fn from_raft(state: &RaftState<NodeId, BasicNode, Instant>, id: NodeId) -> Self {
+    fn from_raft(state: &RaftState<Types>, id: NodeId) -> Self {
         let membership = state.membership_state.effective();
         let vote = state.vote_ref();
         let had_leader = vote.is_committed();
 
         // The unresponsive leader does not get a turn.
-        let lost_leader = vote.leader_id().voted_for().filter(|leader| had_leader && *leader != id);
+        let lost_leader = Some(vote.leader_id.node_id).filter(|leader| had_leader && *leader != id);
         let candidates = || membership.voter_ids().filter(|voter| Some(*voter) != lost_leader);
         let is_voter = candidates().any(|voter| voter == id);
         // The counts are small enough for `u32`.
@@ -63,7 +61,8 @@ impl ElectionState {
         });
 
         let is_leader = state.server_state == ServerState::Leader;
-        Self { is_leader, turn, had_leader, last_contact: state.vote_last_modified() }
+        let last_contact = state.vote_last_modified().map(|at| Instant::now() - at.elapsed());
+        Self { is_leader, turn, had_leader, last_contact }
     }
 
     /// Returns when the next election is due, after `tries` failed ones since leader contact.
@@ -109,7 +108,8 @@ pub(super) async fn run(
             None => now + profile.election_min,
             Some(at) if at > now => at,
             Some(_) => {
-                if raft.trigger().elect().await.is_err() {
+                // `false` skips the Pre-Vote round, which earlier releases would not answer.
+                if raft.trigger().elect(false).await.is_err() {
                     return;
                 }
                 tries += 1;

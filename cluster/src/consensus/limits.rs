@@ -27,7 +27,10 @@ pub const MAX_APPEND_ENTRIES: u64 = 64;
 pub const MAX_APPEND_BYTES: usize = 2 << 20;
 
 /// Size of one snapshot chunk in transfer.
-pub const SNAPSHOT_CHUNK_BYTES: u64 = 1 << 20;
+pub const SNAPSHOT_CHUNK_BYTES: usize = 1 << 20;
+
+/// Maximum attempts to send one chunk, after which the whole transfer starts again.
+pub const SNAPSHOT_CHUNK_ATTEMPTS: usize = 5;
 
 /// Number of entries between snapshots. Replaying as many at startup takes under a second.
 pub const ENTRIES_PER_SNAPSHOT: u64 = 5_000;
@@ -63,6 +66,5 @@ pub const CHECKPOINT_PAUSE_FACTOR: u32 = 20;
 /// Upper bound on that pause.
 pub const MAX_CHECKPOINT_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Maximum in-flight heartbeats per follower, each announcing a newer commit. It covers a busy
-/// leader for one LAN round trip; distant followers get fewer commit updates.
-pub const MAX_HEARTBEATS_IN_FLIGHT: usize = 8;
+/// Maximum in-flight appends per follower. All but the last only announce a newer commit.
+pub const MAX_APPENDS_IN_FLIGHT: usize = 8;

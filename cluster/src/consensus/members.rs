@@ -3,9 +3,10 @@
 use super::error::Error;
 use super::node::Consensus;
 use super::proposer::not_leader;
-use super::types::NodeId;
+use super::types::{NodeId, Types};
 use crate::BoxFuture;
-use openraft::error::{ChangeMembershipError, ClientWriteError, RaftError};
+use openraft::errors::{ChangeMembershipError, ClientWriteError, RaftError};
+use openraft::rt::WatchReceiver as _;
 use openraft::{BasicNode, ChangeMembers};
 use std::collections::BTreeSet;
 
@@ -13,7 +14,8 @@ impl Consensus {
     /// Returns whether an interrupted change left the cluster in joint consensus, which requires
     /// majorities of both the old and the new voters. [`Self::change_voters`] completes the change.
     pub fn is_in_joint_consensus(&self) -> bool {
-        self.raft.metrics().borrow().membership_config.membership().get_joint_config().len() > 1
+        self.raft.metrics().borrow_watched().membership_config.membership().get_joint_config().len()
+            > 1
     }
 
     /// Adds a non-voting member and waits until it has caught up. Leader only.
@@ -42,15 +44,18 @@ impl Consensus {
     }
 }
 
-fn members_error(error: RaftError<NodeId, ClientWriteError<NodeId, BasicNode>>) -> Error {
+fn members_error(error: RaftError<Types, ClientWriteError<Types>>) -> Error {
     match error {
-        RaftError::APIError(ClientWriteError::ForwardToLeader(to)) => not_leader(&to),
+        RaftError::APIError(
+            ClientWriteError::ForwardToLeader(to) | ClientWriteError::LogEntryDiscarded(to),
+        ) => not_leader(&to),
         RaftError::APIError(ClientWriteError::ChangeMembershipError(error)) => {
             Error::Members(match error {
                 ChangeMembershipError::InProgress(_) => "another change is in progress".into(),
                 other => other.to_string(),
             })
         }
+        RaftError::APIError(other) => Error::Members(other.to_string()),
         RaftError::Fatal(_) => Error::Stopped,
     }
 }

@@ -9,21 +9,21 @@ use super::error::Error;
 use super::limits::{
     CHECKPOINT_PAUSE_FACTOR, ENTRIES_PER_SNAPSHOT, MAX_APPEND_ENTRIES, MAX_CHECKPOINT_INTERVAL,
     MAX_QUEUED_PROPOSALS, MAX_REQUEST_BYTES, MIN_CHECKPOINT_INTERVAL, RETAINED_ENTRIES,
-    SNAPSHOT_CHUNK_BYTES,
 };
 use super::network::{Network, RaftHandler};
 use super::participation::{MissingVoters, Participation, SharedParticipation};
 use super::profile::TimingProfile;
 use super::proposer::{self, Proposal, not_leader};
 use super::storage::{CloseSignal, ConsensusStorage, StateMachine};
-use super::types::{LogId, NodeId, Raft, Vote};
+use super::types::{NodeId, Raft, Vote, log_id};
 use super::wire::RaftTransport;
 use crate::BoxFuture;
 use coordination::control_log::{Client, CommandReply, CommandRequest, ControlLog};
 use coordination::features::FeatureLevel;
-use openraft::error::{CheckIsLeaderError, InitializeError, RaftError};
+use openraft::errors::{InitializeError, LinearizableReadError, RaftError};
 use openraft::raft::VoteRequest;
-use openraft::{BasicNode, CommittedLeaderId, Config, SnapshotPolicy};
+use openraft::rt::WatchReceiver as _;
+use openraft::{BasicNode, Config, Instant as _, ReadPolicy, SnapshotPolicy};
 use platform::task::JoinHandle;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -66,10 +66,11 @@ impl ConsensusConfig {
             // The `election` module schedules elections instead.
             enable_elect: false,
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_every),
-            snapshot_max_chunk_size: SNAPSHOT_CHUNK_BYTES,
             max_in_snapshot_log_to_keep: self.retained_entries,
             // A follower that lags beyond the retained entries needs a snapshot.
             replication_lag_threshold: self.snapshot_every + self.retained_entries,
+            // Otherwise a follower that was restored from an older disk would stop the leader.
+            allow_log_reversion: Some(true),
             ..Config::default()
         };
         config.validate().map_err(|e| Error::Profile(e.to_string()))
@@ -104,7 +105,7 @@ pub struct RaftStatus {
     pub voters: BTreeSet<NodeId>,
     /// The addresses of all members, including learners.
     pub members: BTreeMap<NodeId, String>,
-    /// Milliseconds since a quorum last acknowledged this node. Leader only.
+    /// Milliseconds since a quorum last acknowledged this node, if it leads other voters.
     pub quorum_ack_age_ms: Option<u64>,
 }
 
@@ -136,8 +137,7 @@ impl Consensus {
             let config = options.to_openraft()?;
             let ConsensusConfig { id, profile, .. } = options;
             let ConsensusStorage { log, state, closed, restored, level } = storage;
-            let network =
-                Network { transport, heartbeat: profile.heartbeat, durable: log.durable() };
+            let network = Network { transport, heartbeat: profile.heartbeat };
 
             let owner = log.claim(id)?;
             if owner != id {
@@ -184,7 +184,7 @@ impl Consensus {
     /// Returns the last log index that each member has acknowledged. Empty unless this node leads.
     pub fn replicated(&self) -> BTreeMap<NodeId, u64> {
         let metrics = self.raft.metrics();
-        let metrics = metrics.borrow();
+        let metrics = metrics.borrow_watched();
         let matched = metrics.replication.iter().flatten();
         matched.map(|(id, last)| (*id, last.map_or(0, |last| last.index))).collect()
     }
@@ -216,8 +216,7 @@ impl Consensus {
             // orders a term's votes by id, so this one outranks that of every real leader of the
             // term.
             let max = u64::MAX;
-            let last_log_id = Some(LogId::new(CommittedLeaderId::new(max, max), max));
-            let vote = VoteRequest { vote: Vote::new(term, max), last_log_id };
+            let vote = VoteRequest::new(Vote::new(term, max), Some(log_id(max, max, max)));
             self.raft.vote(vote).await.is_ok_and(|response| response.vote_granted)
         })
     }
@@ -296,10 +295,11 @@ impl Consensus {
 
     fn confirm_leadership(&self, within: Duration) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
-            let confirmed = timeout(within, self.raft.ensure_linearizable()).await;
+            let confirmation = self.raft.ensure_linearizable(ReadPolicy::ReadIndex);
+            let confirmed = timeout(within, confirmation).await;
             confirmed.map_err(|_| Error::Timeout)?.map(drop).map_err(|error| match error {
-                RaftError::APIError(CheckIsLeaderError::ForwardToLeader(to)) => not_leader(&to),
-                RaftError::APIError(CheckIsLeaderError::QuorumNotEnough(_)) => Error::NoMajority,
+                RaftError::APIError(LinearizableReadError::ForwardToLeader(to)) => not_leader(&to),
+                RaftError::APIError(LinearizableReadError::QuorumNotEnough(_)) => Error::NoMajority,
                 RaftError::Fatal(_) => Error::Stopped,
             })
         })
@@ -311,9 +311,9 @@ impl Consensus {
     pub fn exact_leader_term(&self) -> BoxFuture<'_, Option<u64>> {
         Box::pin(async move {
             let vote = self.raft.with_raft_state(|state| *state.vote_ref()).await.ok()?;
-            let id = self.raft.metrics().borrow().id;
-            let leader = vote.leader_id();
-            (vote.is_committed() && leader.voted_for() == Some(id)).then(|| leader.get_term())
+            let id = self.raft.metrics().borrow_watched().id;
+            let leader = vote.leader_id;
+            (vote.is_committed() && leader.node_id == id).then_some(leader.term)
         })
     }
 
@@ -340,13 +340,14 @@ impl Consensus {
             participation: self.participation.clone(),
             level: self.level,
             is_rejecting: Arc::default(),
+            snapshot: Arc::default(),
         }
     }
 
     /// Returns the term in which this node leads, from the same metrics as [`Self::status`].
     pub fn leader_term(&self) -> Option<u64> {
         let metrics = self.raft.metrics();
-        let metrics = metrics.borrow();
+        let metrics = metrics.borrow_watched();
         let is_leader =
             metrics.state == openraft::ServerState::Leader && metrics.running_state.is_ok();
         is_leader.then_some(metrics.current_term)
@@ -354,7 +355,7 @@ impl Consensus {
 
     pub fn status(&self) -> RaftStatus {
         let metrics = self.raft.metrics();
-        let metrics = metrics.borrow();
+        let metrics = metrics.borrow_watched();
         let role = match metrics.state {
             _ if metrics.running_state.is_err() => RaftRole::Stopped,
             _ if self.participation() != Participation::Full => RaftRole::Restored,
@@ -365,6 +366,9 @@ impl Consensus {
             openraft::ServerState::Shutdown => RaftRole::Stopped,
         };
         let members = metrics.membership_config.nodes().map(|(id, node)| (*id, node.addr.clone()));
+        // A sole voter is its own quorum, and sends itself nothing to acknowledge.
+        let is_sole_voter = metrics.membership_config.voter_ids().eq([metrics.id]);
+        let acknowledged = metrics.last_quorum_acked.filter(|_| !is_sole_voter);
 
         RaftStatus {
             role,
@@ -377,7 +381,7 @@ impl Consensus {
             purged: metrics.purged.map(|id| id.index),
             voters: metrics.membership_config.voter_ids().collect(),
             members: members.collect(),
-            quorum_ack_age_ms: metrics.millis_since_quorum_ack,
+            quorum_ack_age_ms: acknowledged.map(|at| at.elapsed().as_millis() as u64),
         }
     }
 
@@ -386,7 +390,7 @@ impl Consensus {
     pub fn wait_for_demoted_leader(&self, wanted: bool) -> BoxFuture<'static, Result<(), Error>> {
         let mut metrics = self.raft.metrics();
         Box::pin(async move {
-            let reached = metrics.wait_for(|metrics| {
+            let reached = metrics.wait_until(|metrics| {
                 let membership = &metrics.membership_config;
                 let is_demoted_leader = metrics.state == openraft::ServerState::Leader
                     && membership.voter_ids().all(|voter| voter != metrics.id)
@@ -402,7 +406,8 @@ impl Consensus {
         let mut metrics = self.raft.metrics();
         Box::pin(async move {
             // The channel closes if the Raft task panics.
-            let _stopped = metrics.wait_for(|metrics| metrics.running_state.is_err()).await.is_ok();
+            let _stopped =
+                metrics.wait_until(|metrics| metrics.running_state.is_err()).await.is_ok();
         })
     }
 
@@ -413,7 +418,7 @@ impl Consensus {
 
     /// Starts an election immediately, for a planned handover after the leader has stopped.
     pub fn elect(&self) -> BoxFuture<'_, Result<(), Error>> {
-        Box::pin(async move { self.raft.trigger().elect().await.map_err(|_| Error::Stopped) })
+        Box::pin(async move { self.raft.trigger().elect(false).await.map_err(|_| Error::Stopped) })
     }
 
     /// Stops the node without a checkpoint, to simulate a crash.

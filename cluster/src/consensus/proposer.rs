@@ -6,9 +6,11 @@ use super::limits::{ENTRY_INTERVAL, MAX_ENTRY_BYTES, MAX_ENTRY_REQUESTS};
 use super::profile::TimingProfile;
 use super::types::{Batch, Raft, Types};
 use coordination::control_log::{CommandReply, CommandRequest};
-use openraft::error::{ClientWriteError, ForwardToLeader};
-use openraft::raft::ClientWriteResponse;
-use openraft::{BasicNode, RaftTypeConfig};
+use openraft::errors::{ClientWriteError, ForwardToLeader};
+use openraft::impls::ProgressResponder;
+use openraft::raft::{ClientWriteResponse, ClientWriteResult};
+use openraft::rt::WatchReceiver as _;
+use openraft::type_config::alias::OneshotReceiverOf;
 use std::collections::VecDeque;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
@@ -49,9 +51,10 @@ pub(super) async fn run(
         if senders.is_empty() {
             continue;
         }
-        // `ff` is "fire and forget": this returns a receiver without waiting for the commit.
-        match raft.client_write_ff(batch).await {
-            Ok(receiver) => {
+        // `ff` is "fire and forget": this returns without waiting for the commit.
+        let (responder, receiver) = ProgressResponder::complete_only();
+        match raft.client_write_ff(batch, Some(responder)).await {
+            Ok(()) => {
                 in_flight.spawn(forward_replies(receiver, senders));
             }
             Err(_) => fail_all(senders, || Error::Stopped),
@@ -66,7 +69,7 @@ pub(super) async fn run(
 /// with the replies to the first; on a single node it would only split one fsync into two. Slow
 /// links get more, because an entry that misses the next append waits a whole round trip.
 fn max_in_flight(raft: &Raft, profile: TimingProfile) -> usize {
-    let voters = raft.metrics().borrow().membership_config.voter_ids().count();
+    let voters = raft.metrics().borrow_watched().membership_config.voter_ids().count();
     let depth = profile.heartbeat.as_millis() / ENTRY_INTERVAL.as_millis();
     if voters > 1 { depth as usize } else { 1 }
 }
@@ -94,8 +97,7 @@ fn next_batch(waiting: &mut VecDeque<Proposal>) -> (Batch, ReplySenders) {
     (Batch(batch), senders)
 }
 
-type Receiver =
-    <<Types as RaftTypeConfig>::Responder as openraft::raft::responder::Responder<Types>>::Receiver;
+type Receiver = OneshotReceiverOf<Types, ClientWriteResult<Types>>;
 
 /// Waits until an entry is applied, and gives each of its proposals its own reply, or the error.
 async fn forward_replies(receiver: Receiver, senders: ReplySenders) {
@@ -106,7 +108,10 @@ async fn forward_replies(receiver: Receiver, senders: ReplySenders) {
                 let _ = sender.send(Ok(reply));
             }
         }
-        Ok(Err(ClientWriteError::ForwardToLeader(to))) => fail_all(senders, || not_leader(&to)),
+        // Another leader may still commit a discarded entry, but a retry is applied only once.
+        Ok(Err(
+            ClientWriteError::ForwardToLeader(to) | ClientWriteError::LogEntryDiscarded(to),
+        )) => fail_all(senders, || not_leader(&to)),
         _ => fail_all(senders, || Error::Stopped),
     }
 }
@@ -118,7 +123,7 @@ fn fail_all(senders: ReplySenders, error: impl Fn() -> Error) {
 }
 
 /// Converts openraft's redirect into an error that identifies the leader.
-pub(super) fn not_leader(to: &ForwardToLeader<u64, BasicNode>) -> Error {
+pub(super) fn not_leader(to: &ForwardToLeader<Types>) -> Error {
     let address = to.leader_node.as_ref().map(|node| node.addr.clone());
     Error::NotLeader { leader: to.leader_id, address }
 }

@@ -2,7 +2,8 @@
 //! runtime, and simulations must be reproducible.
 
 use domain::entropy::mix64;
-use openraft::{AsyncRuntime, TokioRuntime};
+use openraft::AsyncRuntime;
+use openraft_rt_tokio::TokioRuntime;
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use std::cell::Cell;
@@ -22,8 +23,8 @@ pub fn seed_thread(seed: u64) {
 }
 
 /// The tokio runtime with a seedable RNG.
-#[derive(Debug, Default, PartialEq, Eq)]
-pub struct Runtime;
+#[derive(Debug)]
+pub struct Runtime(TokioRuntime);
 
 impl AsyncRuntime for Runtime {
     type JoinError = <TokioRuntime as AsyncRuntime>::JoinError;
@@ -35,11 +36,18 @@ impl AsyncRuntime for Runtime {
     type Timeout<R, T: Future<Output = R> + openraft::OptionalSend> =
         <TokioRuntime as AsyncRuntime>::Timeout<R, T>;
     type ThreadLocalRng = SmallRng;
-    type OneshotSender<T: openraft::OptionalSend> =
-        <TokioRuntime as AsyncRuntime>::OneshotSender<T>;
-    type OneshotReceiver<T: openraft::OptionalSend> =
-        <TokioRuntime as AsyncRuntime>::OneshotReceiver<T>;
-    type OneshotReceiverError = <TokioRuntime as AsyncRuntime>::OneshotReceiverError;
+    type Mpsc = <TokioRuntime as AsyncRuntime>::Mpsc;
+    type Watch = <TokioRuntime as AsyncRuntime>::Watch;
+    type Oneshot = <TokioRuntime as AsyncRuntime>::Oneshot;
+    type Mutex<T: openraft::OptionalSend + 'static> = <TokioRuntime as AsyncRuntime>::Mutex<T>;
+
+    fn new(threads: usize) -> Self {
+        Self(TokioRuntime::new(threads))
+    }
+
+    fn block_on<F: Future<Output = T>, T>(&mut self, future: F) -> T {
+        self.0.block_on(future)
+    }
 
     fn spawn<T>(future: T) -> Self::JoinHandle<T::Output>
     where
@@ -86,16 +94,12 @@ impl AsyncRuntime for Runtime {
         // Real nodes need different timeouts, or they start elections together and split the vote.
         SmallRng::seed_from_u64(seed.unwrap_or_else(platform::entropy::random))
     }
-
-    fn oneshot<T: Send>() -> (Self::OneshotSender<T>, Self::OneshotReceiver<T>) {
-        TokioRuntime::oneshot()
-    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use rand::RngCore;
+    use rand::Rng as _;
 
     #[test]
     fn unseeded_processes_draw_different_numbers() {

@@ -1,5 +1,5 @@
 //! Raft storage. `raft.redb` holds the log and the vote, and `raft.journal` holds their most recent
-//! changes, each durable before it is acknowledged ([`DurableLogId`]). `state.redb` holds the
+//! changes, each durable before it is acknowledged ([`durable`]). `state.redb` holds the
 //! applied state and the latest snapshot.
 //!
 //! The applied state is small, lives in memory and is checkpointed whole every few seconds. The log
@@ -9,8 +9,6 @@
 //!
 //! There are two databases because redb allows only one writer per database. The journal needs one
 //! fsync and one small write per append, where the database needs two fsyncs and eight pages.
-
-#![allow(clippy::result_large_err, reason = "required by openraft's storage traits")]
 
 mod durable;
 mod flusher;
@@ -25,7 +23,6 @@ mod state_disk;
 mod state_machine;
 mod worker;
 
-pub(super) use durable::DurableLogId;
 pub use history::{HistoryEntry, LogHistory};
 pub(super) use log_store::LogStore;
 #[cfg(any(test, feature = "sim"))]
@@ -34,13 +31,12 @@ pub(super) use state_machine::StateMachine;
 
 use super::limits::{JOURNAL_AREA_BYTES, SIM_JOURNAL_AREA_BYTES};
 use super::participation::MissingVoters;
-use super::types::StorageError;
 use coordination::control_log::{CommandReply, CommandRequest, ControlLog};
 use coordination::features::FeatureLevel;
 pub use log_writer::SimulatedLatency;
 use log_writer::WriterMode;
-use openraft::{AnyError, ErrorSubject, ErrorVerb, StorageIOError};
 use redb::StorageBackend;
+use std::io;
 use std::path::Path;
 use std::sync::Arc;
 use store::journal::Journal;
@@ -62,7 +58,7 @@ impl FatalHandler {
     }
 
     /// Invokes the callback and, if it returns, produces the error that stops openraft.
-    fn abort(&self, error: &store::Error) -> StorageError {
+    fn abort(&self, error: &store::Error) -> io::Error {
         self.invoke(error);
         storage_error(error)
     }
@@ -101,8 +97,8 @@ pub enum Promise {
     Vote { term: u64, candidate: u64 },
 }
 
-fn storage_error(error: &(impl std::error::Error + 'static)) -> StorageError {
-    StorageIOError::new(ErrorSubject::Store, ErrorVerb::Write, AnyError::new(error)).into()
+fn storage_error(error: &impl std::error::Error) -> io::Error {
+    io::Error::other(error.to_string())
 }
 
 /// The writer thread has exited.

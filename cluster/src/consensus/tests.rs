@@ -57,7 +57,7 @@ fn consecutive_commands_take_one_round_trip_each() {
         // Skip the first few, which establish the followers' positions.
         let slow: Vec<_> = times.iter().skip(4).filter(|t| **t > round_trip * 5 / 4).collect();
         assert!(slow.is_empty(), "{slow:?}");
-        // Pipelined heartbeats must not make unreachable followers look alive.
+        // Unreachable followers must not look alive.
         let (id, others) = (leader.status().leader.unwrap(), [1, 2, 3]);
         world.net.set_partitioned(id, &others, true);
         sleep(Duration::from_secs(2)).await;
@@ -379,8 +379,6 @@ fn same_seed_produces_identical_disks() {
     let run = |seed| {
         let mut digests = Vec::new();
         simulate(seed, async {
-            // Use instant disks. With latency, several of openraft's futures become ready at once,
-            // and tokio picks among them without a seed.
             let world = World::new(seed, 3, 25).await;
             world.populate(2).await;
             world.net.set_faults(0.02, Duration::from_millis(8));

@@ -50,8 +50,8 @@ impl RaftLinks {
         lock(&self.pauses).values().any(|is_met| is_met())
     }
 
-    /// Gives up the leadership after a demotion. openraft 0.9 lets a learner lead and cannot
-    /// transfer leadership, so this node stays silent until its successor contacts it.
+    /// Gives up the leadership after a demotion. openraft lets a learner lead, and earlier
+    /// releases accept no transfer, so this node stays silent until its successor contacts it.
     pub(super) async fn hand_over_when_demoted(&self, inner: &Inner) {
         loop {
             self.is_handing_over.store(false, Ordering::Relaxed);

@@ -2,18 +2,14 @@
 //!
 //! A leader replicates entries while it is still writing them, so a command waits for the slower of
 //! two disks instead of both in sequence (Ongaro, "Consensus: bridging theory and practice", 2014,
-//! section 10.2.1). openraft 0.9 then counts the leader toward the quorum as soon as the entry is
-//! sent. To compensate, the leader does not apply, acknowledge or announce as committed any entry
-//! that is not yet on its own disk. Every applied entry is therefore durable on a majority that
-//! includes the leader.
+//! section 10.2.1). An entry can therefore be committed before it is on this node's disk. The node
+//! applies it only afterwards, so that a checkpoint is never ahead of the log.
 //!
 //! A log ID of `None` stands for the empty log, and sorts before every entry.
 
 use crate::consensus::types::LogId;
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::sync::watch;
-use tokio::time::timeout;
 
 #[derive(Clone, Copy, Debug)]
 enum Position {
@@ -25,7 +21,7 @@ enum Position {
 
 /// A shared, watchable position of the last durable entry.
 #[derive(Clone, Debug)]
-pub(in crate::consensus) struct DurableLogId(Arc<watch::Sender<Position>>);
+pub(super) struct DurableLogId(Arc<watch::Sender<Position>>);
 
 impl DurableLogId {
     pub fn new(upto: Option<LogId>) -> Self {
@@ -58,14 +54,6 @@ impl DurableLogId {
         matches!(*self.0.borrow(), Position::Failed)
     }
 
-    /// Returns `wanted`, capped at the durable position.
-    pub fn cap(&self, wanted: Option<LogId>) -> Option<LogId> {
-        match *self.0.borrow() {
-            Position::Upto(upto) => wanted.min(upto),
-            Position::Failed => None,
-        }
-    }
-
     /// Waits until `entry` is durable. Returns `false` if the disk fails.
     pub async fn wait(&self, entry: Option<LogId>) -> bool {
         let is_settled = |position: &Position| match position {
@@ -75,12 +63,5 @@ impl DurableLogId {
         let mut changes = self.0.subscribe();
         let position = changes.wait_for(is_settled).await.map(|position| *position);
         matches!(position, Ok(Position::Upto(_)))
-    }
-
-    /// Like [`Self::cap`], but first waits up to `max_wait` for `wanted` to become durable.
-    pub async fn cap_within(&self, wanted: Option<LogId>, max_wait: Duration) -> Option<LogId> {
-        // On timeout, report the part that is durable.
-        let _ = timeout(max_wait, self.wait(wanted)).await;
-        self.cap(wanted)
     }
 }

@@ -96,11 +96,11 @@ pub(super) fn unpack(frame: &[u8]) -> Result<Vec<LogWrite>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use openraft::CommittedLeaderId;
+    use crate::consensus::types::log_id;
     use proptest::prelude::*;
 
     fn id(index: u64) -> LogId {
-        LogId::new(CommittedLeaderId::new(3, 1), index)
+        log_id(3, 1, index)
     }
 
     proptest! {

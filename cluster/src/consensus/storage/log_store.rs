@@ -14,13 +14,14 @@ use super::log_writer::{FlushListener, LogWriter, WriterMode};
 use super::state_machine::CheckpointedCount;
 use super::{Closed, FatalHandler, storage_error};
 use crate::consensus::limits::{ENTRY_CACHE_BYTES, MAX_APPEND_BYTES};
-use crate::consensus::types::{Entry, LogId, NodeId, StorageError, Types, Vote};
+use crate::consensus::types::{Entry, LogId, NodeId, Types, Vote};
 use domain::lock;
 use domain::mutants::{Mutant, is_live};
-use openraft::storage::{LogFlushed, LogState, RaftLogStorage};
+use openraft::storage::{IOFlushed, LogState, RaftLogStorage};
 use openraft::{EntryPayload, LogIdOptionExt as _, OptionalSend, RaftLogReader};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
+use std::io;
 use std::ops::{Bound, Range, RangeBounds};
 use std::sync::{Arc, Mutex, MutexGuard};
 use store::journal::Journal;
@@ -35,8 +36,6 @@ struct CachedEntry {
 
 /// The log's in-memory state. The cache holds a contiguous suffix of the log.
 pub(super) struct LogCache {
-    /// The node to which the files belong, which is this one.
-    owner: Option<NodeId>,
     vote: Option<Vote>,
     committed: Option<LogId>,
     purged: Option<LogId>,
@@ -47,20 +46,6 @@ pub(super) struct LogCache {
 }
 
 impl LogCache {
-    /// Returns whether these are all commands of this node as leader. It may report them as written
-    /// early, because applying them waits for [`DurableLogId`]. Membership changes take effect
-    /// without being applied, and a follower's acknowledgments must be durable, so neither
-    /// qualifies.
-    fn are_own_commands(&self, entries: &[Entry]) -> bool {
-        let Some(vote) = self.vote else { return false };
-        let is_leader = vote.is_committed() && self.owner == Some(vote.leader_id.node_id);
-        let is_own_command = |entry: &Entry| {
-            matches!(entry.payload, EntryPayload::Normal(_))
-                && entry.log_id.leader_id == vote.leader_id
-        };
-        is_leader && entries.iter().all(is_own_command)
-    }
-
     /// Records a disk failure, so that nobody keeps waiting for entries to become durable.
     pub fn fail(&self) {
         self.durable.fail();
@@ -207,7 +192,6 @@ impl LogStore {
 
         let metadata = disk.read_metadata()?;
         let memory = LogCache {
-            owner: metadata.owner,
             vote: metadata.vote.map(|vote| demote_own_vote(vote, metadata.owner)),
             committed: metadata.committed,
             purged: metadata.purged,
@@ -231,9 +215,7 @@ impl LogStore {
 
     /// Returns the node that owns this log, claiming it for `id` if it has no owner.
     pub fn claim(&self, id: NodeId) -> store::Result<NodeId> {
-        let owner = self.disk.claim(id)?;
-        self.lock().owner = Some(owner);
-        Ok(owner)
+        self.disk.claim(id)
     }
 
     #[cfg(any(test, feature = "sim"))]
@@ -242,7 +224,7 @@ impl LogStore {
         (memory.vote, memory.last.map(|last| last.index))
     }
 
-    pub fn durable(&self) -> DurableLogId {
+    pub(super) fn durable(&self) -> DurableLogId {
         self.lock().durable.clone()
     }
 
@@ -251,7 +233,7 @@ impl LogStore {
     }
 
     /// Reads the entries in `from..to`, up to `bytes` but at least one.
-    fn read(&self, from: u64, to: u64, bytes: usize) -> Result<Vec<Entry>, StorageError> {
+    fn read(&self, from: u64, to: u64, bytes: usize) -> io::Result<Vec<Entry>> {
         loop {
             let ReadBounds { from, to, first_cached } = self.lock().bounds(from, to);
             if from >= to {
@@ -283,7 +265,7 @@ impl RaftLogReader<Types> for LogStore {
     async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: RB,
-    ) -> Result<Vec<Entry>, StorageError> {
+    ) -> io::Result<Vec<Entry>> {
         let from = match range.start_bound() {
             Bound::Included(index) => *index,
             Bound::Excluded(index) => index.saturating_add(1),
@@ -297,11 +279,11 @@ impl RaftLogReader<Types> for LogStore {
         self.read(from, to, usize::MAX)
     }
 
-    async fn limited_get_log_entries(
-        &mut self,
-        start: u64,
-        end: u64,
-    ) -> Result<Vec<Entry>, StorageError> {
+    async fn read_vote(&mut self) -> io::Result<Option<Vote>> {
+        Ok(self.lock().vote)
+    }
+
+    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<Entry>> {
         self.read(start, end, MAX_APPEND_BYTES)
     }
 }
@@ -309,7 +291,7 @@ impl RaftLogReader<Types> for LogStore {
 impl RaftLogStorage<Types> for LogStore {
     type LogReader = Self;
 
-    async fn get_log_state(&mut self) -> Result<LogState<Types>, StorageError> {
+    async fn get_log_state(&mut self) -> io::Result<LogState<Types>> {
         let memory = self.lock();
         Ok(LogState { last_purged_log_id: memory.purged, last_log_id: memory.last })
     }
@@ -318,7 +300,7 @@ impl RaftLogStorage<Types> for LogStore {
         self.clone()
     }
 
-    async fn save_vote(&mut self, vote: &Vote) -> Result<(), StorageError> {
+    async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         // A mutant is a deliberate bug for testing the simulations, and is off in production.
         if is_live(Mutant::VoteNotStored) {
             self.writer.send(LogWrite::Vote(*vote), FlushListener::Deferred).await?;
@@ -329,14 +311,10 @@ impl RaftLogStorage<Types> for LogStore {
         Ok(())
     }
 
-    async fn read_vote(&mut self) -> Result<Option<Vote>, StorageError> {
-        Ok(self.lock().vote)
-    }
-
     /// Stores the commit position with the next fsync, without waiting. Raft can learn it again if
     /// a crash loses it. An emergency stop is stored before it is applied, because a node that
     /// restarts cut off from the quorum learns nothing, but may still run playbooks.
-    async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), StorageError> {
+    async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         let previous = std::mem::replace(&mut self.lock().committed, committed);
         let entries = self.read(previous.next_index(), committed.next_index(), usize::MAX)?;
 
@@ -348,24 +326,17 @@ impl RaftLogStorage<Types> for LogStore {
         }
     }
 
-    async fn read_committed(&mut self) -> Result<Option<LogId>, StorageError> {
+    async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
         Ok(self.lock().committed)
     }
 
     /// Caches the entries and queues their checksummed (*sealed*) bytes for writing. openraft
     /// treats them as written once `callback` is called.
-    async fn append<I>(
-        &mut self,
-        entries: I,
-        callback: LogFlushed<Types>,
-    ) -> Result<(), StorageError>
+    async fn append<I>(&mut self, entries: I, callback: IOFlushed<Types>) -> io::Result<()>
     where
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
-        let entries: Vec<Entry> = entries.into_iter().collect();
-        let is_own = self.lock().are_own_commands(&entries);
-
         let mut sealed = Vec::new();
         for entry in entries {
             let bytes = seal(&entry).map_err(|e| self.fatal.abort(&e))?;
@@ -374,39 +345,23 @@ impl RaftLogStorage<Types> for LogStore {
             sealed.push((id, bytes));
         }
 
-        if !is_own {
-            return self.writer.send(LogWrite::Append(sealed), FlushListener::Raft(callback)).await;
-        }
-
-        // The leader reports its own commands as written at once, so that openraft replicates them
-        // during the write.
-        if self.durable().has_failed() {
-            return Err(storage_error(&Closed));
-        }
-        self.writer.send(LogWrite::Append(sealed), FlushListener::Watchers).await?;
-        callback.log_io_completed(Ok(()));
-        Ok(())
+        self.writer.send(LogWrite::Append(sealed), FlushListener::Raft(callback)).await
     }
 
-    /// Removes the entries from `since`, which conflict with the leader's.
-    async fn truncate(&mut self, since: LogId) -> Result<(), StorageError> {
-        let before = match since.index.checked_sub(1) {
-            None => None,
-            Some(index) => {
-                self.read(index, since.index, usize::MAX)?.pop().map(|entry| entry.log_id)
-            }
-        };
+    /// Removes the entries after `last`, which conflict with the leader's.
+    async fn truncate_after(&mut self, last: Option<LogId>) -> io::Result<()> {
+        let from = last.next_index();
         {
             let mut memory = self.lock();
-            let last = before.or(memory.purged);
-            memory.truncate(since.index, last);
+            let last = last.max(memory.purged).min(memory.last);
+            memory.truncate(from, last);
         }
-        self.writer.write_sync(LogWrite::Truncate(since.index)).await
+        self.writer.write_sync(LogWrite::Truncate(from)).await
     }
 
     /// Removes old entries, but only once a checkpoint of the applied state covers them. A power
     /// loss could otherwise lose both the entries and their effect.
-    async fn purge(&mut self, upto: LogId) -> Result<(), StorageError> {
+    async fn purge(&mut self, upto: LogId) -> io::Result<()> {
         if let Some(applied) = &mut self.applied {
             // `None` means that the disk has failed, so no checkpoint will follow.
             let is_settled =
@@ -429,12 +384,11 @@ impl RaftLogStorage<Types> for LogStore {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use openraft::CommittedLeaderId;
+    use crate::consensus::types::log_id;
 
     #[test]
     fn cache_read_after_eviction_has_no_gap() {
         let mut memory = LogCache {
-            owner: None,
             vote: None,
             committed: None,
             purged: None,
@@ -443,7 +397,7 @@ mod tests {
             cached_bytes: 0,
             durable: DurableLogId::new(None),
         };
-        let id = |index| LogId::new(CommittedLeaderId::new(1, 1), index);
+        let id = |index| log_id(1, 1, index);
         for index in 5..9 {
             let entry = Entry { log_id: id(index), payload: EntryPayload::Blank };
             memory.add(entry, ENTRY_CACHE_BYTES / 3);

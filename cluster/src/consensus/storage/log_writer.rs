@@ -12,11 +12,12 @@ use super::log_store::LogCache;
 use super::{Closed, FatalHandler, storage_error};
 use crate::consensus::limits::MAX_QUEUED_WRITES;
 use crate::consensus::runtime::Runtime;
-use crate::consensus::types::{StorageError, Types};
+use crate::consensus::types::Types;
 use domain::lock;
 use openraft::AsyncRuntime;
-use openraft::storage::LogFlushed;
-use rand::Rng;
+use openraft::storage::IOFlushed;
+use rand::RngExt as _;
+use std::io;
 use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
@@ -28,35 +29,23 @@ use tokio::time::sleep;
 pub(super) enum FlushListener {
     /// No listener, so the write can wait for another write's fsync.
     Deferred,
-    /// Only the watchers of the durable position, which every append updates.
-    Watchers,
     /// openraft's callback for an append.
-    Raft(LogFlushed<Types>),
+    Raft(IOFlushed<Types>),
     /// A waiting caller.
-    Caller(oneshot::Sender<Result<(), StorageError>>),
+    Caller(oneshot::Sender<io::Result<()>>),
 }
 
 impl FlushListener {
-    fn notify(self, result: Result<(), &WriteFailure>) {
+    fn notify(self, result: io::Result<()>) {
         match self {
-            Self::Deferred | Self::Watchers => {}
-            Self::Raft(flushed) => {
-                let result =
-                    result.map_err(|failure| std::io::Error::other(failure.message.clone()));
-                flushed.log_io_completed(result);
-            }
+            Self::Deferred => {}
+            Self::Raft(flushed) => flushed.io_completed(result),
             Self::Caller(caller) => {
                 // The caller may have given up.
-                let _ = caller.send(result.map_err(|failure| failure.error.clone()));
+                let _ = caller.send(result);
             }
         }
     }
-}
-
-/// A failed write, in the forms that its listeners need.
-struct WriteFailure {
-    error: StorageError,
-    message: String,
 }
 
 pub(super) struct Job {
@@ -91,7 +80,7 @@ impl SimulatedLatency {
             Self::Fixed(max) => *max,
         };
         if !max.is_zero() {
-            sleep(max.mul_f64(Runtime::thread_rng().r#gen())).await;
+            sleep(max.mul_f64(Runtime::thread_rng().random())).await;
         }
     }
 }
@@ -153,12 +142,12 @@ impl LogWriter {
     }
 
     /// Queues a write without waiting for it to become durable.
-    pub async fn send(&self, write: LogWrite, listener: FlushListener) -> Result<(), StorageError> {
+    pub async fn send(&self, write: LogWrite, listener: FlushListener) -> io::Result<()> {
         self.0.send(Job { write, listener }).await.map_err(|_| storage_error(&Closed))
     }
 
     /// Queues a write and waits until it is durable.
-    pub async fn write_sync(&self, write: LogWrite) -> Result<(), StorageError> {
+    pub async fn write_sync(&self, write: LogWrite) -> io::Result<()> {
         let (done_tx, done_rx) = oneshot::channel();
         self.send(write, FlushListener::Caller(done_tx)).await?;
         done_rx.await.unwrap_or_else(|_| Err(storage_error(&Closed)))
@@ -195,12 +184,12 @@ impl Committer {
             }
             Err(error) => {
                 lock(&self.memory).fail();
-                Err(WriteFailure { error: self.fatal.abort(&error), message: error.to_string() })
+                Err(self.fatal.abort(&error))
             }
         };
 
         for listener in listeners {
-            listener.notify(result.as_ref().copied());
+            listener.notify(result.as_ref().copied().map_err(storage_error));
         }
     }
 

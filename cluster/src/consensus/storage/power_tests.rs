@@ -2,16 +2,13 @@
 //! once.
 
 use super::*;
-use crate::consensus::types::{Batch, Entry, LogId, SnapshotMeta, Vote};
+use crate::consensus::types::{Batch, Entry, LogId, SnapshotMeta, Vote, log_id};
 use coordination::control_log::{
     Client, Command, CommandRequest, ControlLog, RESPONSES_STOPPED_FLAG,
 };
 use domain::entropy::Rng;
-use openraft::storage::{
-    RaftLogReaderExt, RaftLogStorage, RaftLogStorageExt, RaftStateMachine, StorageHelper,
-};
-use openraft::{CommittedLeaderId, EntryPayload, RaftLogReader, RaftSnapshotBuilder};
-use std::io::Cursor;
+use openraft::storage::{RaftLogStorage, RaftLogStorageExt, RaftStateMachine, StorageHelper};
+use openraft::{EntryPayload, RaftLogReader, RaftSnapshotBuilder};
 use store::sim::SimDisk;
 
 /// The expected state after recovery.
@@ -38,7 +35,12 @@ struct World {
 }
 
 fn id(term: u64, index: usize) -> LogId {
-    LogId::new(CommittedLeaderId::new(term, 1), index as u64)
+    log_id(term, 1, index as u64)
+}
+
+async fn apply_entries(state: &mut StateMachine, entries: Vec<Entry>) -> io::Result<()> {
+    let entries = entries.into_iter().map(|entry| Ok((entry, None)));
+    state.apply(futures_util::stream::iter(entries)).await
 }
 
 impl World {
@@ -74,7 +76,7 @@ impl World {
     }
 
     /// Performs one random operation. An error means that the power was lost.
-    async fn step(&mut self, s: &mut ConsensusStorage) -> Result<(), StorageError> {
+    async fn step(&mut self, s: &mut ConsensusStorage) -> io::Result<()> {
         let m = &mut self.model;
         match self.rng.below(10) {
             0 => {
@@ -87,7 +89,7 @@ impl World {
             1 if m.log.len() > m.applied => {
                 let keep = m.applied + self.rng.below(m.log.len() - m.applied);
                 m.truncating_to = Some(keep);
-                s.log.truncate(m.log[keep].log_id).await?;
+                s.log.truncate_after(m.log[..keep].last().map(|entry| entry.log_id)).await?;
                 m.log.truncate(keep);
                 m.truncating_to = None;
             }
@@ -95,7 +97,7 @@ impl World {
                 let to = m.applied + 1 + self.rng.below(m.log.len() - m.applied);
                 let new = m.log[m.applied..to].to_vec();
                 s.log.save_committed(new.last().map(|e| e.log_id)).await?;
-                s.state.apply(new).await?;
+                apply_entries(&mut s.state, new).await?;
                 m.applied = to;
             }
             5 => s.state.checkpoint().await?,
@@ -111,7 +113,7 @@ impl World {
                 let count = 1 + self.rng.below(5);
                 let new: Vec<Entry> = (first..first + count).map(|i| self.entry(i)).collect();
                 self.model.in_flight.clone_from(&new);
-                s.log.blocking_append(new).await?;
+                s.log.blocking_append(new).await.map_err(io::Error::other)?;
                 self.model.log.append(&mut self.model.in_flight);
             }
         }
@@ -120,7 +122,7 @@ impl World {
 
     /// Installs a snapshot from a leader that is ahead. Like openraft, it purges the log
     /// concurrently.
-    async fn install(&mut self, s: &mut ConsensusStorage) -> Result<(), StorageError> {
+    async fn install(&mut self, s: &mut ConsensusStorage) -> io::Result<()> {
         let upto = self.model.log.len() + self.rng.below(4);
         let mut ahead = self.model.log.clone();
         for index in self.model.log.len()..=upto {
@@ -130,12 +132,9 @@ impl World {
         for entry in &ahead {
             apply(&mut log, entry);
         }
-        let meta = SnapshotMeta {
-            last_log_id: Some(ahead[upto].log_id),
-            snapshot_id: "ahead".into(),
-            ..SnapshotMeta::default()
-        };
-        let bytes = Box::new(Cursor::new(log.encode().expect("the entry is small")));
+        let meta =
+            SnapshotMeta { last_log_id: Some(ahead[upto].log_id), ..SnapshotMeta::default() };
+        let bytes = log.encode().expect("the entry is small");
         self.model.in_flight = ahead[self.model.log.len()..].to_vec();
         let (purged, installed) =
             tokio::join!(s.log.purge(ahead[upto].log_id), s.state.install_snapshot(&meta, bytes),);
@@ -289,11 +288,11 @@ fn purge_waits_for_checkpoint() {
         let mut s = world.open().unwrap();
         let entries: Vec<Entry> = (0..3).map(|i| world.entry(i)).collect();
         s.log.blocking_append(entries.clone()).await.unwrap();
-        s.state.apply(entries).await.unwrap();
+        apply_entries(&mut s.state, entries).await.unwrap();
         let mut log = s.log.clone();
         let purge = tokio::spawn(async move { log.purge(id(1, 2)).await });
         tokio::task::yield_now().await;
-        assert_eq!(s.log.get_log_entries(0..3).await.unwrap().len(), 3);
+        assert_eq!(s.log.try_get_log_entries(0..3).await.unwrap().len(), 3);
         assert!(!purge.is_finished());
         s.state.checkpoint().await.unwrap();
         purge.await.unwrap().unwrap();

@@ -12,13 +12,14 @@ use super::state_disk::{Checkpoint, StateDisk};
 use super::worker::Worker;
 use super::{Closed, FatalHandler, RaftObserver, storage_error};
 use crate::consensus::types::{
-    Batch, Entry, LogId, Replies, SnapshotMeta, StorageError, StoredMembership, Types,
+    Batch, Entry, LogId, Replies, Snapshot, SnapshotMeta, StoredMembership, Types,
 };
 use coordination::control_log::{self, ControlLog};
 use domain::mutants::{Mutant, is_live};
-use openraft::storage::{RaftStateMachine, Snapshot};
+use futures_util::{Stream, TryStreamExt as _};
+use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
-use std::io::Cursor;
+use std::io;
 use std::sync::{Arc, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use tokio::sync::watch;
 
@@ -123,7 +124,7 @@ impl StateMachine {
     }
 
     /// Checkpoints the applied state if it has advanced.
-    pub async fn checkpoint(&self) -> Result<(), StorageError> {
+    pub async fn checkpoint(&self) -> io::Result<()> {
         if Some(entry_count(self.read().last)) <= *self.shared.durable.borrow() {
             return Ok(());
         }
@@ -132,18 +133,14 @@ impl StateMachine {
     }
 
     /// Encodes the applied state in memory, for `store` to write.
-    fn capture(&self) -> Result<Checkpoint, StorageError> {
+    fn capture(&self) -> io::Result<Checkpoint> {
         let applied = self.read();
         let log = applied.log.encode().map_err(|e| storage_error(&e))?;
         Ok(Checkpoint { last: applied.last, membership: applied.membership.clone(), log })
     }
 
     /// Writes a checkpoint, optionally also as the snapshot, and publishes its position.
-    async fn store(
-        &self,
-        state: Checkpoint,
-        snapshot: Option<SnapshotMeta>,
-    ) -> Result<(), StorageError> {
+    async fn store(&self, state: Checkpoint, snapshot: Option<SnapshotMeta>) -> io::Result<()> {
         let reached = entry_count(state.last);
         let level = self.read().log.level();
 
@@ -201,38 +198,35 @@ impl AppliedState {
 }
 
 impl RaftSnapshotBuilder<Types> for StateMachine {
-    async fn build_snapshot(&mut self) -> Result<Snapshot<Types>, StorageError> {
-        let state = self.capture()?;
-        let meta = SnapshotMeta {
-            last_log_id: state.last,
-            last_membership: state.membership.clone(),
-            // The state at a log id is unique, so the id identifies the snapshot.
-            snapshot_id: state.last.map_or_else(String::new, |id| id.to_string()),
-        };
+    type SnapshotData = Vec<u8>;
 
-        let snapshot = Box::new(Cursor::new(state.log.clone()));
+    async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
+        let state = self.capture()?;
+        let meta =
+            SnapshotMeta { last_log_id: state.last, last_membership: state.membership.clone() };
+
+        let snapshot = state.log.clone();
         self.store(state, Some(meta.clone())).await?;
         Ok(Snapshot { meta, snapshot })
     }
 }
 
 impl RaftStateMachine<Types> for StateMachine {
+    type SnapshotData = Vec<u8>;
     type SnapshotBuilder = Self;
 
-    async fn applied_state(&mut self) -> Result<(Option<LogId>, StoredMembership), StorageError> {
+    async fn applied_state(&mut self) -> io::Result<(Option<LogId>, StoredMembership)> {
         let applied = self.read();
         Ok((applied.last, applied.membership.clone()))
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Result<Vec<Replies>, StorageError>
+    async fn apply<S>(&mut self, entries: S) -> io::Result<()>
     where
-        I: IntoIterator<Item = Entry> + OptionalSend,
-        I::IntoIter: OptionalSend,
+        S: Stream<Item = io::Result<EntryResponder<Types>>> + Unpin + OptionalSend,
     {
-        let entries: Vec<Entry> = entries.into_iter().collect();
+        let (entries, responders): (Vec<Entry>, Vec<_>) = entries.try_collect().await?;
 
-        // A leader's entries can count as committed before they are on its own disk, so wait for
-        // it.
+        // Entries can be committed before they are on this node's disk, so wait for it.
         if let Some(durable_log) = &self.shared.durable_log
             && !is_live(Mutant::AppliedBeforeStored)
             && !durable_log.wait(entries.last().map(|entry| entry.log_id)).await
@@ -245,7 +239,8 @@ impl RaftStateMachine<Types> for StateMachine {
         let (replies, last) = {
             let mut applied = self.write();
             let observer = self.shared.observer.get();
-            let replies = entries.into_iter().map(|entry| applied.apply(entry, observer)).collect();
+            let replies: Vec<_> =
+                entries.into_iter().map(|entry| applied.apply(entry, observer)).collect();
             (replies, applied.last)
         };
 
@@ -253,23 +248,20 @@ impl RaftStateMachine<Types> for StateMachine {
         if let Some(index) = watched {
             self.shared.watched.send_replace(index);
         }
-        Ok(replies)
+
+        for (responder, replies) in responders.into_iter().zip(replies) {
+            if let Some(responder) = responder {
+                responder.send(replies);
+            }
+        }
+        Ok(())
     }
 
     async fn get_snapshot_builder(&mut self) -> Self {
         self.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Result<Box<Cursor<Vec<u8>>>, StorageError> {
-        Ok(Box::new(Cursor::new(Vec::new())))
-    }
-
-    async fn install_snapshot(
-        &mut self,
-        meta: &SnapshotMeta,
-        snapshot: Box<Cursor<Vec<u8>>>,
-    ) -> Result<(), StorageError> {
-        let bytes = snapshot.into_inner();
+    async fn install_snapshot(&mut self, meta: &SnapshotMeta, bytes: Vec<u8>) -> io::Result<()> {
         let log = decode(&bytes).map_err(|e| storage_error(&e))?;
         let last = meta.last_log_id;
         let membership = meta.last_membership.clone();
@@ -288,10 +280,10 @@ impl RaftStateMachine<Types> for StateMachine {
         Ok(())
     }
 
-    async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<Types>>, StorageError> {
+    async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
         let read =
             self.shared.disk.run(StateDisk::snapshot).await.map_err(|e| storage_error(&e))?;
         let found = read.map_err(|e| self.shared.fatal.abort(&e))?;
-        Ok(found.map(|(meta, bytes)| Snapshot { meta, snapshot: Box::new(Cursor::new(bytes)) }))
+        Ok(found.map(|(meta, snapshot)| Snapshot { meta, snapshot }))
     }
 }

@@ -1,7 +1,8 @@
 use super::worker::Worker;
 use super::*;
 use crate::consensus::types::Types;
-use openraft::testing::{StoreBuilder, Suite};
+use openraft::StorageError;
+use openraft::testing::log::{StoreBuilder, Suite};
 use store::sim::SimDisk;
 
 /// Storage in a temporary directory, with writer threads.
@@ -15,7 +16,9 @@ fn fatal() -> FatalHandler {
 }
 
 impl StoreBuilder<Types, LogStore, StateMachine, tempfile::TempDir> for Files {
-    async fn build(&self) -> Result<(tempfile::TempDir, LogStore, StateMachine), StorageError> {
+    async fn build(
+        &self,
+    ) -> Result<(tempfile::TempDir, LogStore, StateMachine), StorageError<Types>> {
         let dir = tempfile::tempdir().unwrap();
         let (alive, _) = mpsc::channel(1);
         let log = log_disk::LogDisk::open(&dir.path().join("raft.redb"), alive.clone()).unwrap();
@@ -29,7 +32,7 @@ impl StoreBuilder<Types, LogStore, StateMachine, tempfile::TempDir> for Files {
 }
 
 impl StoreBuilder<Types, LogStore, StateMachine, ()> for Simulated {
-    async fn build(&self) -> Result<((), LogStore, StateMachine), StorageError> {
+    async fn build(&self) -> Result<((), LogStore, StateMachine), StorageError<Types>> {
         let (alive, _) = mpsc::channel(1);
         let [log, journal, state] = [1, 2, 3].map(|seed| SimDisk::new(seed).backend());
         let journal = Journal::with_backend(journal, SIM_JOURNAL_AREA_BYTES).unwrap();
@@ -41,12 +44,12 @@ impl StoreBuilder<Types, LogStore, StateMachine, ()> for Simulated {
     }
 }
 
-#[test]
-fn openraft_suite_passes_on_files() {
-    Suite::test_all(Files).unwrap();
+#[tokio::test]
+async fn openraft_suite_passes_on_files() {
+    Suite::test_all(Files).await.unwrap();
 }
 
-#[test]
-fn openraft_suite_passes_on_simulated_disks() {
-    Suite::test_all(Simulated).unwrap();
+#[tokio::test]
+async fn openraft_suite_passes_on_simulated_disks() {
+    Suite::test_all(Simulated).await.unwrap();
 }

@@ -16,6 +16,8 @@ pub const TIMEOUT: Duration = Duration::from_millis(1_500);
 pub fn simulate<F: Future<Output = ()>>(seed: u64, test: F) {
     seed_thread(seed);
     let mut builder = tokio::runtime::Builder::new_current_thread();
+    // This decides in which order the receivers of a watch channel wake up.
+    builder.rng_seed(tokio::runtime::RngSeed::from_bytes(&seed.to_le_bytes()));
     builder.enable_time().start_paused(true).build().unwrap().block_on(test);
 }
 

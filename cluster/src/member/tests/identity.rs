@@ -2,9 +2,8 @@
 
 use super::*;
 use crate::BoxFuture;
+use crate::consensus::vote_request;
 use crate::transport::{Caller, Error as LinkError, Lane, RequestHandler, TransportServer};
-use openraft::Vote;
-use openraft::raft::VoteRequest;
 use std::sync::atomic::AtomicUsize;
 
 const LANES: [Lane; 5] = [Lane::Control, Lane::Raft, Lane::Gossip, Lane::Data, Lane::Bulk];
@@ -17,10 +16,7 @@ fn mutating_request(lane: Lane) -> Vec<u8> {
             let request = Box::new(CommandRequest { client, sequence: 1, command: flag("forged") });
             control::encode(&ControlRequest::Propose(request)).unwrap()
         }
-        Lane::Raft => {
-            let request = VoteRequest::<u64>::new(Vote::new(1_000, 2), None);
-            domain::codec::encode(1, &(1u32, request)).unwrap()
-        }
+        Lane::Raft => vote_request(1_000, 2),
         _ => vec![1; 9],
     }
 }
@@ -96,8 +92,7 @@ async fn forged_id_is_rejected_on_every_lane() {
         matches!(&response, ControlResponse::Refused(r) if r.contains("cannot join as node 3")),
         "{response:?}"
     );
-    let other = VoteRequest::<u64>::new(Vote::new(1_000, 3), None);
-    let other = domain::codec::encode(1, &(1u32, other)).unwrap();
+    let other = vote_request(1_000, 3);
     assert!(member.call("eu-1", 1, Lane::Raft, other, TIMEOUT).await.unwrap().is_empty());
     assert_eq!(eu.status().term, before.term);
     // An unknown node may only request to join.
