@@ -138,6 +138,39 @@ fn new_learner_installs_snapshot_and_becomes_voter() {
 }
 
 #[test]
+fn snapshot_of_several_chunks_arrives_whole() {
+    simulate(6, async {
+        let world = World::new(6, 3, 512).await;
+        for n in 1..=1_024 {
+            let name = format!("f{n}").into();
+            let command = Command::SetFlag { name, value: Some("x".repeat(1_015).into()) };
+            assert_eq!(world.propose(client(1), n, command).await, CommandReply::Done);
+        }
+
+        let leader = world.leader().await;
+        let (applied, encoded) = leader.read(|log| log.encode().unwrap());
+        assert!(encoded.len() > limits::SNAPSHOT_CHUNK_BYTES, "{} bytes", encoded.len());
+        leader.snapshot().await.unwrap();
+        leader
+            .raft
+            .wait(Some(TIMEOUT))
+            .metrics(
+                |metrics| metrics.snapshot.is_some_and(|id| id.index >= applied),
+                "the snapshot has every flag",
+            )
+            .await
+            .unwrap();
+
+        world.add(4, 6).await;
+        let added = tokio::time::timeout(TIMEOUT, leader.add_learner(4, "n4".into())).await;
+        added.expect("the learner has not caught up").unwrap();
+        let new = world.node(4).await.unwrap();
+        assert!(new.status().snapshot >= Some(applied), "{:?}", new.status());
+        assert_eq!(world.settle().await.settings().flags().len(), 1_024);
+    });
+}
+
+#[test]
 fn single_node_restarts_from_its_files() {
     let dir = tempfile::tempdir().unwrap();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_time().build().unwrap();
