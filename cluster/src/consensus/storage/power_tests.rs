@@ -155,7 +155,8 @@ impl World {
         let purged = state.last_purged_log_id.map_or(0, |p| p.index + 1);
         assert!(durable >= purged, "purged up to {purged}, applied only {durable}");
         // Apply the committed entries, as openraft does at startup.
-        StorageHelper::new(&mut s.log, &mut s.state).get_initial_state().await.unwrap();
+        let mut startup = StorageHelper::new(&mut s.log, &mut s.state).with_id(1);
+        startup.get_initial_state().await.unwrap();
         let state = s.log.get_log_state().await.unwrap();
         let end = state.last_log_id.map_or(0, |l| l.index as usize + 1);
         let mut all = m.log.clone();
