@@ -19,6 +19,7 @@ mod runtime;
 mod snapshots;
 mod storage;
 mod types;
+mod voter_logs;
 mod wire;
 
 pub use error::Error;

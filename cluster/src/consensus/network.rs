@@ -15,6 +15,7 @@ use super::pipeline::pipeline;
 use super::snapshots::{self, OutOfSequence, PartialSnapshot};
 use super::storage::{Promise, RaftObserver};
 use super::types::{NodeId, Raft, RpcError, Snapshot, Types, Vote};
+use super::voter_logs::VoterLogs;
 use super::wire::{RaftPeer, RaftTransport, RaftTransportError};
 use crate::BoxFuture;
 use coordination::features::FeatureLevel;
@@ -171,16 +172,27 @@ impl std::fmt::Debug for RaftHandler {
 
 /// The factory of one [`PeerClient`] per peer.
 pub(super) struct Network {
-    pub transport: Arc<dyn RaftTransport>,
-    pub heartbeat: Duration,
+    transport: Arc<dyn RaftTransport>,
+    heartbeat: Duration,
+    voter_logs: VoterLogs,
+}
+
+impl Network {
+    pub fn new(transport: Arc<dyn RaftTransport>, heartbeat: Duration) -> Self {
+        Self { transport, heartbeat, voter_logs: VoterLogs::default() }
+    }
 }
 
 impl RaftNetworkFactory<Types> for Network {
     type Network = PeerClient;
 
     async fn new_client(&mut self, target: NodeId, node: &BasicNode) -> PeerClient {
-        let peer = RaftPeer { id: target, address: node.addr.clone() };
-        PeerClient { transport: Arc::clone(&self.transport), peer, heartbeat: self.heartbeat }
+        PeerClient {
+            transport: Arc::clone(&self.transport),
+            peer: RaftPeer { id: target, address: node.addr.clone() },
+            heartbeat: self.heartbeat,
+            voter_logs: self.voter_logs.clone(),
+        }
     }
 }
 
@@ -189,6 +201,7 @@ pub(super) struct PeerClient {
     transport: Arc<dyn RaftTransport>,
     peer: RaftPeer,
     heartbeat: Duration,
+    voter_logs: VoterLogs,
 }
 
 fn network_error(error: &(impl std::error::Error + 'static)) -> RpcError {
@@ -219,20 +232,24 @@ impl PeerClient {
         rpc: AppendEntriesRequest<Types>,
         within: Duration,
     ) -> Result<AppendResult<Types>, RpcError> {
+        let vote = rpc.vote;
         let previous = rpc.prev_log_id;
         let last = rpc.last_log_id();
+        let has_entries = !rpc.entries.is_empty();
         let RaftResponse::Append(response) = self.call(&RaftRequest::Append(rpc), within).await?
         else {
             return Err(network_error(&Error::UnexpectedResponse));
         };
 
+        // Heartbeats have no entries, and do not search for the follower's position.
+        let hint = has_entries.then(|| self.voter_logs.take_hint(self.peer.id, vote)).flatten();
         Ok(match response {
             AppendResponse::Success => Ok(last),
             AppendResponse::PartialSuccess(matching) => Ok(matching),
             AppendResponse::Conflict => {
                 // Every log matches the empty one.
                 let log_id = previous.ok_or_else(|| network_error(&Error::UnexpectedResponse))?;
-                Err(AppendError::Conflict { log_id, hint: None })
+                Err(AppendError::Conflict { log_id, hint })
             }
             AppendResponse::HigherVote(vote) => Err(AppendError::HigherVote(vote)),
         })
@@ -320,7 +337,12 @@ impl RaftNetworkV2<Types> for PeerClient {
     ) -> Result<VoteResponse<Types>, RpcError> {
         let request = RaftRequest::Vote { vote: rpc.vote, last_log_id: rpc.last_log_id };
         match self.call(&request, option.hard_ttl()).await? {
-            RaftResponse::Vote(response) => Ok(response),
+            RaftResponse::Vote(response) => {
+                if response.vote_granted {
+                    self.voter_logs.record(self.peer.id, rpc.vote, response.last_log_id);
+                }
+                Ok(response)
+            }
             _ => Err(network_error(&Error::UnexpectedResponse)),
         }
     }

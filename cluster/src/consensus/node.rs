@@ -137,7 +137,7 @@ impl Consensus {
             let config = options.to_openraft()?;
             let ConsensusConfig { id, profile, .. } = options;
             let ConsensusStorage { log, state, closed, restored, level } = storage;
-            let network = Network { transport, heartbeat: profile.heartbeat };
+            let network = Network::new(transport, profile.heartbeat);
 
             let owner = log.claim(id)?;
             if owner != id {

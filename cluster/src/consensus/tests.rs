@@ -39,6 +39,48 @@ fn cluster_survives_leader_crash_and_partition() {
     });
 }
 
+/// Returns the time at which the condition holds, to the millisecond.
+async fn poll_until(condition: impl Fn() -> bool) -> Instant {
+    let deadline = Instant::now() + Duration::from_secs(10);
+    while !condition() {
+        assert!(Instant::now() < deadline, "the condition did not hold in time");
+        sleep(Duration::from_millis(1)).await;
+    }
+    Instant::now()
+}
+
+#[test]
+fn new_leader_finds_the_end_of_a_voters_log_without_a_search() {
+    simulate(5, async {
+        let world = World::new(5, 3, 5_000).await;
+        world.net.set_faults(0.0, Duration::ZERO);
+        for sequence in 1..=500 {
+            world.propose(client(1), sequence, flag(sequence)).await;
+        }
+        world.settle().await;
+
+        // The leader fails before its last entry has reached one of the followers.
+        let failed = world.leader().await.status().leader.unwrap();
+        let behind = if failed == 3 { 2 } else { 3 };
+        world.net.set_partitioned(behind, &[failed], true);
+        world.propose(client(1), 501, flag(501)).await;
+        world.kill(failed).await;
+        let round_trip = Duration::from_millis(24);
+        world.net.set_latency(round_trip / 2);
+
+        // Only the third node has a log that can win the election.
+        let successor = (1..=3).find(|id| ![failed, behind].contains(id)).unwrap();
+        let successor = world.node(successor).await.unwrap();
+        let elected_at = poll_until(|| successor.leader_term().is_some()).await;
+        let committed_at =
+            poll_until(|| successor.leader_term() == Some(successor.applied_term())).await;
+
+        // One append is rejected, and the next is accepted.
+        let took = committed_at - elected_at;
+        assert!(took < round_trip * 3, "{took:?}");
+    });
+}
+
 #[test]
 fn consecutive_commands_take_one_round_trip_each() {
     simulate(5, async {
