@@ -13,15 +13,16 @@ use serde_json::{Value, json};
 const WORKFLOW: [(&str, &str); 3] =
     [("Start", "indeterminate"), ("Done", "done"), ("To Do", "new")];
 
-/// A Jira that finds issues by their label. It accepts `issue BODY`, `comment KEY BODY` and
-/// `move CATEGORY`.
+/// A Jira that finds issues by their label. It accepts `issue BODY`, `comment KEY BODY`,
+/// `edit BODY` and `move CATEGORY`.
 fn jira(service: &MockService, head: &str, body: &str) -> (u16, String) {
     let path = head.split(' ').nth(1).unwrap_or_default();
     let issues = issues(service);
     if path.ends_with("/search/jql") {
         let label = between(body, "labels = \\\"", "\\");
         let found = issues.iter().position(|issue| issue.contains(label));
-        let fields = json!({ "status": { "statusCategory": { "key": category(service) } } });
+        let status = json!({ "statusCategory": { "key": category(service) } });
+        let fields = json!({ "status": status, "summary": summary(service) });
         let found = found.map(|at| json!({ "key": format!("SOC-{}", at + 1), "fields": fields }));
         (200, json!({ "issues": Vec::from_iter(found) }).to_string())
     } else if path.ends_with("/myself") {
@@ -37,6 +38,9 @@ fn jira(service: &MockService, head: &str, body: &str) -> (u16, String) {
     } else if path.ends_with("/comment") {
         service.accept(&format!("comment {} {body}", between(path, "issue/", "/")));
         (201, "{}".into())
+    } else if head.starts_with("PUT") {
+        service.accept(&format!("edit {body}"));
+        (200, "{}".into())
     } else {
         service.accept(&format!("issue {body}"));
         (201, json!({ "key": format!("SOC-{}", issues.len() + 1) }).to_string())
@@ -45,6 +49,15 @@ fn jira(service: &MockService, head: &str, body: &str) -> (u16, String) {
 
 fn issues(jira: &MockService) -> Vec<String> {
     jira.accepted().into_iter().filter(|message| message.starts_with("issue ")).collect()
+}
+
+/// Returns the summary that an issue was last given.
+fn summary(jira: &MockService) -> Option<String> {
+    jira.accepted().iter().rev().find_map(|message| {
+        let body = message.strip_prefix("issue ").or(message.strip_prefix("edit "))?;
+        let body: Value = serde_json::from_str(body).unwrap();
+        body["fields"]["summary"].as_str().map(str::to_owned)
+    })
 }
 
 /// Returns the category of the status to which an issue was last moved.
@@ -143,7 +156,10 @@ fn escalation_by_an_analyst_and_reminders_update_one_ticket() {
 
     let all = tickets.accepted();
     assert!(all.last().unwrap().contains("true positive"), "{all:#?}");
-    assert!(all[1..].iter().all(|message| message.starts_with("comment SOC-1 ")), "{all:#?}");
+    let others: Vec<_> = all.iter().filter(|own| !own.starts_with("comment SOC-1 ")).collect();
+    let [created, edited] = others[..] else { panic!("{all:#?}") };
+    assert!(created.starts_with("issue ") && edited.starts_with("edit "), "{all:#?}");
+    assert!(summary(&tickets).unwrap().starts_with("Critical (was high): "), "{all:#?}");
 }
 
 #[test]
@@ -168,6 +184,30 @@ fn reopened_incident_reopens_its_ticket() {
     assert_eq!(category(&tickets), "new");
     tickets.wait_for("Critical (reopened): ");
     assert_eq!(issues(&tickets).len(), 1);
+}
+
+#[test]
+fn reopening_with_a_higher_severity_moves_and_renames_the_ticket() {
+    let site = Site::start();
+    let cluster = &site.cluster;
+    let tickets = add_jira(&site, " --transition Done");
+    send(&site, &guesses("45.0.0.9", "root", "gate1", 30));
+    cluster.settle();
+    let incidents = cluster.get(0, "/api/v1/incidents");
+    let id = items(&incidents).next().unwrap()["id"].as_str().unwrap();
+    let patch = |change: Value| {
+        let (status, body) = cluster.request(1, &format!("PATCH /api/v1/incidents/{id}"), &change);
+        assert_eq!(status, 200, "{body}");
+        cluster.settle();
+    };
+    patch(json!({ "severity": "medium" }));
+    patch(json!({ "status": "closed", "reason": "true_positive" }));
+    assert_eq!(category(&tickets), "done");
+
+    patch(json!({ "status": "open", "severity": "critical" }));
+
+    assert_eq!((category(&tickets), issues(&tickets).len()), ("new".into(), 1));
+    assert!(summary(&tickets).unwrap().starts_with("Critical "), "{:#?}", tickets.accepted());
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! Delivers to Jira Cloud (REST API 3) or Data Center (REST API 2). Each incident is one issue, and
-//! updates are comments.
+//! Delivers to Jira Cloud (REST API 3) or Data Center (REST API 2). Each incident is one issue.
+//! Updates are comments, and a higher severity also replaces the summary.
 //!
 //! Nothing here performs I/O. The sender calls `step`, makes the request that it returns, and calls
 //! it again with all responses so far, until it returns `Done`.
@@ -13,6 +13,7 @@ use crate::secret::Secret;
 use crate::settings_error::SettingsError;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use domain::Severity;
 use formatting::truncate;
 use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
@@ -21,6 +22,9 @@ use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 const MAX_SUMMARY_CHARS: usize = 255;
+
+/// One request lists an issue's transitions, and another applies one of them.
+const REQUESTS_PER_MOVE: usize = 2;
 
 /// A Jira project.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -76,6 +80,10 @@ impl JiraChannel {
 
     /// Returns a POST request, or a GET request if there is no body.
     fn request(&self, path: &str, body: &Value) -> DeliveryStep {
+        self.request_with(if body.is_null() { "GET" } else { "POST" }, path, body)
+    }
+
+    fn request_with(&self, method: &'static str, path: &str, body: &Value) -> DeliveryStep {
         let version = if self.data_center { 2 } else { 3 };
         let url = format!("{}/rest/api/{version}/{path}", self.url.trim_end_matches('/'));
         let account = match (&*self.user, self.token.expose()) {
@@ -84,10 +92,8 @@ impl JiraChannel {
         };
 
         let request = match body {
-            Value::Null => {
-                HttpRequest { method: "GET", url, headers: Vec::new(), body: Vec::new() }
-            }
-            body => HttpRequest::json(&url, body),
+            Value::Null => HttpRequest { method, url, headers: Vec::new(), body: Vec::new() },
+            body => HttpRequest { method, ..HttpRequest::json(&url, body) },
         };
         DeliveryStep::Send(Payload::Http(request.with_header("authorization", account)))
     }
@@ -142,7 +148,7 @@ impl JiraChannel {
         let own = [
             ("project", json!({ "key": self.project })),
             ("issuetype", json!({ "name": self.issue })),
-            ("summary", truncate(&notice.title(), MAX_SUMMARY_CHARS).into()),
+            ("summary", summary(notice).into()),
             ("labels", labels),
             ("description", self.text(notice)),
         ];
@@ -150,9 +156,45 @@ impl JiraChannel {
         json!({ "fields": fields })
     }
 
-    /// Lists the issue's transitions, then applies the one to `target`. `responses` are those to
-    /// these two requests. A failure counts as a partial success and is only logged, because a
+    /// Updates the status and the summary of the issue that the search has `found`. `responses` are
+    /// those since the comment. A failure counts as a partial success and is only logged, because a
     /// retry would repeat the comment.
+    fn update_issue(
+        &self,
+        key: &str,
+        notice: &IncidentNotice,
+        found: &ChannelResponse,
+        mut responses: &[ChannelResponse],
+    ) -> DeliveryStep {
+        // The status comes first, because a workflow may forbid edits to a closed issue.
+        if let Some(target) = self.target(notice, found) {
+            let (own, later) = responses.split_at(responses.len().min(REQUESTS_PER_MOVE));
+            match self.move_issue(key, target, own) {
+                DeliveryStep::Done(SendOutcome::Accepted) => responses = later,
+                step => return step,
+            }
+        }
+
+        if !has_outdated_summary(found, notice) {
+            return DeliveryStep::Done(SendOutcome::Accepted);
+        }
+        match responses.first() {
+            None => {
+                let edit = json!({ "fields": { "summary": summary(notice) } });
+                self.request_with("PUT", &format!("issue/{key}"), &edit)
+            }
+            Some(edited) if (200..300).contains(&edited.status) => {
+                DeliveryStep::Done(SendOutcome::Accepted)
+            }
+            Some(failed) => {
+                let reason = format!("the summary of {key} is unchanged: {}", failed.error_text());
+                DeliveryStep::Done(SendOutcome::Partial(vec![(0, reason)]))
+            }
+        }
+    }
+
+    /// Lists the issue's transitions, then applies the one to `target`. `responses` are those to
+    /// these two requests.
     fn move_issue(
         &self,
         key: &str,
@@ -225,6 +267,25 @@ impl Target<'_> {
 fn is_done(found: &ChannelResponse) -> bool {
     let body: Value = serde_json::from_slice(&found.body).unwrap_or_default();
     body["issues"][0]["fields"]["status"]["statusCategory"]["key"] == "done"
+}
+
+fn summary(notice: &IncidentNotice) -> String {
+    truncate(&notice.title(), MAX_SUMMARY_CHARS)
+}
+
+/// Returns whether the summary of the issue that a search has found starts with a lower severity
+/// than the incident has now. A summary that a person has written anew starts with none.
+fn has_outdated_summary(found: &ChannelResponse, notice: &IncidentNotice) -> bool {
+    if notice.alert.is_some() || notice.reason == NoticeReason::Closed {
+        return false;
+    }
+
+    let body: Value = serde_json::from_slice(&found.body).unwrap_or_default();
+    let summary = body["issues"][0]["fields"]["summary"].as_str().unwrap_or_default();
+    // These are the forms of `IncidentNotice::title`, such as `[eu detached] High (was low): ...`.
+    let heading = summary.split([':', '(']).next().unwrap_or_default();
+    let name = heading.rsplit(']').next().unwrap_or_default().trim();
+    Severity::ALL.into_iter().any(|lower| lower < notice.incident.severity && lower.name() == name)
 }
 
 /// Returns the label of an incident's issue. `lead` is the finding that identifies the incident.
@@ -310,11 +371,11 @@ impl HumanChannel for JiraChannel {
 
     /// Returns the next request, given the responses so far. It searches for the incident's issue
     /// first, since an earlier response may have been lost. Then it creates the issue or comments
-    /// on it, and closes or reopens it with its incident.
+    /// on it, and updates its status and summary.
     fn step(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> DeliveryStep {
         let [found, rest @ ..] = ctx.responses else {
             let jql = format!("project = \"{}\" AND labels = \"{}\"", self.project, label(notice));
-            let query = json!({ "jql": jql, "fields": ["status"], "maxResults": 1 });
+            let query = json!({ "jql": jql, "fields": ["status", "summary"], "maxResults": 1 });
             return self.request(if self.data_center { "search" } else { "search/jql" }, &query);
         };
         if found.status != 200 {
@@ -341,10 +402,8 @@ impl HumanChannel for JiraChannel {
             (_, [written, myself @ ..]) if !(200..300).contains(&written.status) => {
                 self.failure(written, myself.first())
             }
-            (Some(key), [_written, rest @ ..]) if let Some(target) = self.target(notice, found) => {
-                self.move_issue(key, target, rest)
-            }
-            _ => DeliveryStep::Done(SendOutcome::Accepted),
+            (Some(key), [_comment, rest @ ..]) => self.update_issue(key, notice, found, rest),
+            (None, [_created, ..]) => DeliveryStep::Done(SendOutcome::Accepted),
         }
     }
 }
@@ -396,8 +455,45 @@ mod tests {
             jira.step(&notice, context(std::slice::from_ref(&one))),
             DeliveryStep::Done(SendOutcome::Accepted)
         ));
-        notice.reason = NoticeReason::Escalated(domain::Severity::Low);
+        notice.reason = NoticeReason::Escalated(Severity::Low);
         assert_eq!(sent(jira.step(&notice, context(&[one]))).0, "issue/SOC-7/comment");
+    }
+
+    /// Returns what follows the comment on an issue with this summary, given the later statuses.
+    fn step_after_comment(summary: &str, statuses: &[u16]) -> DeliveryStep {
+        let user = "ann@example.com".into();
+        let token = Secret::new("t".into());
+        let jira =
+            JiraChannel::new("https://a.atlassian.net/".into(), "SOC".into(), user, token, None);
+        let mut notice = hostile_notice();
+        notice.incident.severity = Severity::High;
+        notice.reason = NoticeReason::Escalated(Severity::Medium);
+
+        let response = |&status| ChannelResponse { status, ..ChannelResponse::default() };
+        let found = json!({ "issues": [{ "key": "SOC-7", "fields": { "summary": summary } }] });
+        let mut responses: Vec<_> = [200, 201].iter().chain(statuses).map(response).collect();
+        responses[0].body = found.to_string().into();
+        jira.step(&notice, context(&responses))
+    }
+
+    #[test]
+    fn only_a_summary_with_a_lower_severity_is_replaced() {
+        for outdated in ["Medium: Scan", "Medium (was low): Scan", "[eu detached] Low: Scan"] {
+            let (path, edit) = sent(step_after_comment(outdated, &[]));
+            assert_eq!(path, "issue/SOC-7");
+            assert!(edit["fields"]["summary"].as_str().unwrap().starts_with("High (was medium)"));
+        }
+        for kept in ["High: Scan", "Critical: Scan", "Low disk space on db1", "Ann's case"] {
+            let step = step_after_comment(kept, &[]);
+            assert!(matches!(step, DeliveryStep::Done(SendOutcome::Accepted)), "{kept}");
+        }
+    }
+
+    #[test]
+    fn refused_summary_does_not_repeat_the_comment() {
+        let after = |status| step_after_comment("Medium: Scan", &[status]);
+        assert!(matches!(after(204), DeliveryStep::Done(SendOutcome::Accepted)));
+        assert!(matches!(after(403), DeliveryStep::Done(SendOutcome::Partial(_))));
     }
 
     #[test]
