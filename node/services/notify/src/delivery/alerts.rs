@@ -7,6 +7,7 @@
 use super::{DeliveryLoop, RateWindow, RoundFailure, backoff, new_client};
 use crate::alert_messages::AlertMessage;
 use crate::alerts::{Alert, AlertKind};
+use crate::channel::Channel;
 use crate::delivery_state::DeliveryEntry;
 use crate::message::DeliveryOutcome;
 use crate::notices::{IncidentNotice, NoticeReason, rate_limit};
@@ -197,7 +198,8 @@ impl DeliveryLoop {
         let undelivered = match outcome {
             SendOutcome::Accepted => None,
             SendOutcome::Partial(mut rejected) if self.config.spec.target.is_human() => {
-                self.notifier.deps.losses.record(Loss::MailRecipientRejected, 1);
+                let is_mail = matches!(self.config.spec.target, Channel::Mail(_));
+                self.notifier.deps.losses.record(Loss::MailRecipientRejected, u64::from(is_mail));
                 rejected.pop().map(|(_, reason)| reason)
             }
             SendOutcome::Refused(reason) => {
@@ -216,5 +218,34 @@ impl DeliveryLoop {
             self.mark(lead_entries(notice));
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::{ChannelConfig, ChannelSpec};
+    use crate::delivery_state::DeliveryState;
+    use crate::tests::{TestNode, hostile_notice};
+    use domain::Timestamp;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn missing_ticket_does_not_count_as_a_rejected_email() {
+        let node = TestNode::start().await;
+        let spec: ChannelSpec = serde_json::from_value(serde_json::json!({
+            "target": { "kind": "jira", "url": "https://jira.example", "project": "SOC",
+                        "user": "ann@a.example", "token": "t" },
+        }))
+        .unwrap();
+        let config = ChannelConfig::new("soc", spec, "me", Timestamp::default(), "salt".into());
+        let notifier = Arc::clone(&node.service);
+        let mut delivery =
+            DeliveryLoop::new(notifier, Arc::new(config.unwrap()), DeliveryState::default());
+
+        let outcome = SendOutcome::Partial(vec![(0, "no issue has the label".into())]);
+        assert!(delivery.record_alert(&hostile_notice(), "id", outcome).is_ok());
+
+        assert_eq!(node.service.deps.losses.total(Loss::MailRecipientRejected), 0);
+        node.end().await;
     }
 }
