@@ -11,7 +11,8 @@ pub const WINDOW_PREFIX: &str = "window.";
 
 macro_rules! window_fields {
     ($($variant:ident $name:literal $description:literal,)+) => {
-        /// The name and description of every window field, in the order of [`WindowField`].
+        /// The name and description of every window field, in the order of [`WindowField`]. The
+        /// first sentence of a description labels the field's value in the console.
         pub const WINDOW_FIELDS: &[(&str, &str)] = &[$(($name, $description)),+];
 
         /// A window field. The discriminant is its index in [`WINDOW_FIELDS`].
@@ -54,9 +55,12 @@ window_fields! {
     PairCount "pair.count"
         "number of events so far for this source, destination and port. For HTTP and TLS, the \
          destination is the server name",
-    PairInterval "pair.interval" "mean seconds between the events in `pair.count`",
+    PairInterval "pair.interval"
+        "mean seconds between the events of this source, destination and port. They are those in \
+         `pair.count`",
     PairIntervalCv "pair.interval_cv"
-        "jitter of the intervals in `pair.interval`: standard deviation ÷ mean, so 0 is periodic",
+        "jitter of the intervals between events, where 0 is periodic. It is the standard deviation \
+         ÷ mean of the intervals in `pair.interval`",
     PairBytesCv "pair.bytes_cv"
         "standard deviation ÷ mean of the bytes per event, for this source, destination and port",
     PairAge "pair.age" "seconds since this source, destination and port were first seen together",
@@ -84,7 +88,8 @@ window_fields! {
         "distinct sources that failed to authenticate at this destination in 10 minutes, and did \
          not log on afterwards",
     AuthSuccessesAfterFailures "auth.successes_after_failures"
-        "for a successful logon, failed logons from the source in the 10 minutes before; else 0",
+        "failed logons from the source in the 10 minutes before this one. It is 0 unless this \
+         logon succeeded",
     AuthHostsUser1h "auth.hosts_user_1h" "distinct destination hosts of this account in an hour",
     AuthNewHostForUser "auth.new_host_for_user"
         "1 if the account has earlier logons, but none to this destination",
@@ -94,7 +99,9 @@ window_fields! {
     AdminHosts1h "admin.hosts_1h"
         "distinct internal hosts that this internal source reached on administration ports in an \
          hour",
-    AdminBaseline "admin.baseline" "mean of `admin.hosts_1h` over the source's earlier hours",
+    AdminBaseline "admin.baseline"
+        "internal hosts that the source usually reaches on administration ports in an hour. It is \
+         the mean of `admin.hosts_1h` over its earlier hours",
     HttpHostsUa10m "http.hosts_ua_10m"
         "distinct hosts that the source requested with this user agent in 10 minutes",
     UploadRatio "upload.ratio"
@@ -127,7 +134,7 @@ window_fields! {
     DnsSubdomainsRatio10m "dns.subdomains_ratio_10m"
         "distinct names queried under this domain ÷ all queries, for the source in 10 minutes",
     AuthSuccessRatioSrc10m "auth.success_ratio_src_10m"
-        "fraction of the source's logons in 10 minutes that succeeded, but at most \
+        "fraction of the source's logons in 10 minutes that succeeded. It is at most \
          `auth.recovered_ratio_src_1d` if any account failed",
     PairBytes "pair.bytes" "approximate total bytes for this source, destination and port",
     ProcessNewOnHost "process.new_on_host"
@@ -142,13 +149,14 @@ window_fields! {
     AuthFailedUsersSrc1d "auth.failed_users_src_1d"
         "distinct accounts that failed to authenticate from the source in a day",
     AuthRecoveredRatioSrc1d "auth.recovered_ratio_src_1d"
-        "fraction of `auth.failed_users_src_1d` that have also logged on from the source, or \
-         the fraction of all its accounts that have if that is at least 0.8",
+        "fraction of the accounts that failed from the source in a day, but also logged on. If at \
+         least 0.8 of all its accounts have logged on, it is that fraction instead",
     AuthFailuresBeforeLogon "auth.failures_before_logon"
-        "for an account's first logon from the source in a day, its failures from there; else 0",
+        "earlier failed logons of the account from the source. It is 0 except for the account's \
+         first logon from there in a day",
     AuthFailedUsersBeforeLogon "auth.failed_users_before_logon"
-        "for an account's first logon from the source in a day, the accounts that only failed \
-         from there, less those that logged on; else 0",
+        "accounts that only failed from the source, less those that logged on. It is 0 except for \
+         an account's first logon from there in a day",
     FlowOneSided "flow.one_sided"
         "1 if the connection's state is a failure, but it had data, bad checksums or sampling",
     DstExternalName "dst.external_name"
@@ -161,21 +169,25 @@ window_fields! {
     AuthFailedSourcesUser1d "auth.failed_sources_user_1d"
         "distinct sources from which the account only failed to authenticate in a day",
     AuthFailedSourcesBeforeLogon "auth.failed_sources_before_logon"
-        "`auth.failed_sources_user_1d` for the first logon from a source whose last failure is \
-         over a minute old; else 0",
+        "sources from which the account only failed to authenticate in a day. It is 0 except for \
+         the first logon from a source whose last failure is over a minute old",
     AuthFailedUsersDst1d "auth.failed_users_dst_1d"
         "distinct accounts that only failed to authenticate at this destination in a day",
     AuthRecoveredRatioDst1d "auth.recovered_ratio_dst_1d"
-        "like `auth.recovered_ratio_src_1d`, for the accounts at this destination",
+        "fraction of the accounts that failed at this destination in a day, but also logged on. It \
+         is calculated like `auth.recovered_ratio_src_1d`",
     ApiAge "api.age" "seconds since the principal's first API call",
     ApiNewOperation "api.new_operation"
         "1 if the principal first called this operation within the last hour. Nothing is new \
          during its first day and its first 20 calls",
-    ApiNewRegion "api.new_region" "like `api.new_operation`, for the region",
+    ApiNewRegion "api.new_region"
+        "1 if the region is new for the principal. It is defined like `api.new_operation`",
     ApiNewNetwork "api.new_network"
-        "like `api.new_operation`, for the source's /16 (IPv4) or /32 (IPv6) network",
+        "1 if the source's /16 (IPv4) or /32 (IPv6) network is new for the principal. It is \
+         defined like `api.new_operation`",
     ApiNewUserAgent "api.new_user_agent"
-        "like `api.new_operation`, for the client software, without its version",
+        "1 if the client software, without its version, is new for the principal. It is defined \
+         like `api.new_operation`",
     ApiCalls10m "api.calls_10m" "API calls of the principal in 10 minutes",
     ApiOperations10m "api.operations_10m"
         "distinct operations that the principal called in 10 minutes",
@@ -207,26 +219,33 @@ window_fields! {
         "for a failed logon, 2 if the account has logged on before, and 1 if the log shows that it \
          exists; 0 for unknown names and for defaults such as root",
     FirstSeenNetwork "first_seen.network"
-        "for the source network of a logon or API call: 2 if the site first saw it within the last \
-         hour, 1 if only this host or cloud account did, else 0",
+        "novelty of the source network of a logon or API call. It is 2 if the site first saw it \
+         within the last hour, 1 if only this host or cloud account did, and otherwise 0",
     FirstSeenAccount "first_seen.account"
-        "like `first_seen.network`, for the account and type of a logon to a host",
+        "novelty of the account and type of a logon to a host. The values are those of \
+         `first_seen.network`",
     FirstSeenClient "first_seen.client"
-        "like `first_seen.network`, for the client software of a cloud account",
+        "novelty of the client software of a cloud account. The values are those of \
+         `first_seen.network`",
     FirstSeenProgram "first_seen.program"
-        "like `first_seen.network`, for a program that was started, also through sudo",
+        "novelty of a program that was started, also through sudo. The values are those of \
+         `first_seen.network`",
     FirstSeenParent "first_seen.parent"
-        "like `first_seen.network`, for a program together with its parent",
+        "novelty of a program together with its parent. The values are those of \
+         `first_seen.network`",
     FirstSeenChange "first_seen.change"
-        "like `first_seen.network`, for a new service, task, account or group, or an API write",
+        "novelty of an added service, task, account or group, or of an API write. The values are \
+         those of `first_seen.network`",
     FirstSeenDriver "first_seen.driver"
-        "like `first_seen.network`, for an installed kernel driver",
+        "novelty of an installed kernel driver. The values are those of `first_seen.network`",
     FirstSeenRead "first_seen.read"
-        "like `first_seen.network`, for an API call that only reads",
+        "novelty of an API call that only reads. The values are those of `first_seen.network`",
     FirstSeenDenied "first_seen.denied"
-        "like `first_seen.network`, for a denied API call or a refused sudo command",
+        "novelty of a denied API call or a refused sudo command. The values are those of \
+         `first_seen.network`",
     FirstSeenTarget "first_seen.target"
-        "like `first_seen.network`, for the target of outgoing RDP or of a failed internal logon",
+        "novelty of the target of outgoing RDP or of a failed internal logon. The values are those \
+         of `first_seen.network`",
     FirstSeenVisitKinds "first_seen.visit_kinds"
         "how many of network, program, change, denied and target were new to the site during a \
          visit from a new network; 0 unless this event adds a value that is new to the site",
@@ -240,10 +259,11 @@ window_fields! {
         "1 if the command line has URLs, and Sysmon saw at least four hosts look up the server of \
          each within a day",
     AuthFailuresBeforeKnownLogon10m "auth.failures_before_known_logon_10m"
-        "for a failure that was delivered after a later first logon of its account from its \
-         source, their failures in the 10 minutes before that logon",
+        "failed logons of the account from the source in the 10 minutes before its first logon. It \
+         is 0 except for a failure that was delivered after that later logon",
     AuthFailuresBeforeKnownLogon1d "auth.failures_before_known_logon_1d"
-        "the same for the day before that logon",
+        "failed logons of the account from the source in the day before its first logon. It is 0 \
+         except for a failure that was delivered after that later logon",
     ApiWorkloadKey "api.workload_key"
         "1 if AWS issued the call's access key to a function, container, build or instance",
     ApiWorkloadKeyMoved "api.workload_key_moved"

@@ -127,8 +127,10 @@ pub fn rule_link(title: &str, is_linked: bool) -> Html {
 fn describe_field<'a>(field: &'a str, value: &str) -> (&'a str, String) {
     let name = field.strip_prefix(WINDOW_PREFIX);
     let window = WINDOW_FIELDS.iter().find(|(known, _)| Some(*known) == name);
-    let label =
-        window.map_or_else(|| formatting::field_label(field), |(_, description)| *description);
+    let label = match window {
+        Some((_, description)) => description.split(". ").next().unwrap_or(description),
+        None => formatting::field_label(field),
+    };
     let is_count = name.and_then(WindowField::parse).is_some_and(WindowField::is_count);
 
     match value.parse::<f64>() {
@@ -290,6 +292,15 @@ pub fn model_details(explained: &ExplainedVerdict) -> Html {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn labels_need_no_knowledge_of_other_fields() {
+        for (name, _) in WINDOW_FIELDS {
+            let field = format!("{WINDOW_PREFIX}{name}");
+            let (label, _) = describe_field(&field, "1");
+            assert!(!label.contains('`') && !label.contains("; else 0"), "{name}: {label}");
+        }
+    }
 
     #[test]
     fn counts_are_rounded_but_ratios_are_not() {
