@@ -208,7 +208,7 @@ fn test_names_the_missing_permission_and_never_a_secret() {
         let (name, _) = service.server.settings();
         service.server.state().lacks_permission = true;
         let error = service.connect(&cluster, &[]).unwrap_err();
-        assert!(error.contains(permission), "{error}");
+        assert!(error.contains("cannot read the log") && error.contains(permission), "{error}");
         until("the list has the problem", || {
             cluster.run("collectors list").contains(permission).then_some(())
         });

@@ -73,15 +73,26 @@ pub fn egress_error(error: &ureq::Error) -> Option<&EgressError> {
 /// Describes an error without the URL, which often contains secrets.
 pub fn describe_error(error: &ureq::Error) -> String {
     match error {
-        ureq::Error::Io(error) => error.to_string(),
+        ureq::Error::Io(error) => match error.get_ref().and_then(|cause| cause.downcast_ref()) {
+            Some(cause) => describe_tls_error(cause),
+            None => error.to_string(),
+        },
         ureq::Error::Timeout(_) => "timed out".into(),
         ureq::Error::HostNotFound => "host not found".into(),
         ureq::Error::Tls(reason) => (*reason).into(),
-        ureq::Error::Rustls(error) => error.to_string(),
+        ureq::Error::Rustls(error) => describe_tls_error(error),
         ureq::Error::ConnectProxyFailed(reason) => format!("the proxy refused: {reason}"),
         ureq::Error::Protocol(_) => "invalid HTTP response".into(),
         ureq::Error::BodyExceedsLimit(limit) => format!("the response exceeds {} MiB", limit >> 20),
         _ => "connection failed".into(),
+    }
+}
+
+/// Omits the words "unexpected error", which rustls puts before the reasons of our own verifier.
+fn describe_tls_error(error: &rustls::Error) -> String {
+    match error {
+        rustls::Error::General(reason) => reason.clone(),
+        other => other.to_string(),
     }
 }
 
@@ -103,6 +114,13 @@ pub fn is_local(address: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn untrusted_certificate_is_not_an_unexpected_error() {
+        let refusal = rustls::Error::General("it is not trusted".into());
+        let during_handshake = ureq::Error::Io(std::io::Error::other(refusal));
+        assert_eq!(describe_error(&during_handshake), "it is not trusted");
+    }
 
     #[test]
     fn remote_issuer_requires_https() {

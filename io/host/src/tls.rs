@@ -227,9 +227,10 @@ impl ServerCertVerifier for Verifier {
         };
         verified.map_err(|reason| {
             rustls::Error::General(format!(
-                "the server's certificate is not trusted ({reason}): add its CA with \
-                 `--authorities FILE` or the key `authorities`, or for a channel or an \
-                 integration, `pin` it; its SHA-256 fingerprint is {fingerprint}"
+                "the server's certificate is not trusted ({reason}). Add its CA with \
+                 `--authorities FILE`, or as `authorities` in the settings. A channel or an \
+                 integration can `pin` the certificate instead; its SHA-256 fingerprint is \
+                 {fingerprint}"
             ))
         })
     }

@@ -44,7 +44,12 @@ pub fn describe_problems<'a>(logs: impl Iterator<Item = (&'a str, &'a str)>) -> 
             None => groups.push((vec![log], problem)),
         }
     }
-    groups.iter().map(|(names, problem)| format!("{}: {problem}", names.join(", "))).collect()
+
+    let describe = |(names, problem): &(Vec<&str>, &str)| {
+        let noun = if names.len() == 1 { "log" } else { "logs" };
+        format!("the {noun} `{}`: {problem}", names.join("`, `"))
+    };
+    groups.iter().map(describe).collect()
 }
 
 impl LogCheck {
