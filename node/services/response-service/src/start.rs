@@ -24,8 +24,9 @@ use std::collections::{BTreeMap, BTreeSet};
 const MIN_ID_PREFIX_LEN: usize = 6;
 
 /// The error returned until the site has configured responses.
-pub const NOT_CONFIGURED: &str = "responses are not configured: run `watchfire respond setup \
-    --example` for a sample configuration";
+pub const NOT_CONFIGURED: &str = "responses are not configured: on a server from `watchfire \
+    setup`, run `sudo watchfire setup --allow-blocking --never-block NETWORK`; elsewhere, \
+    `watchfire respond setup --example` prints a sample configuration";
 
 /// Returns how many runs may be unfinished when one of this kind starts. Approvals wait for up to a
 /// day, so each more urgent kind has room that the others cannot take.
