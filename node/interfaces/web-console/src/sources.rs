@@ -149,6 +149,12 @@ fn table(request: &PageRequest, all: &SourceList, fresh: &Html) -> Html {
             }
 
             (pagination(&base, from, PAGE_ROWS, found.len()))
+            @if found.iter().any(|source| source.unanalyzed > 0) {
+                p.foot { span {
+                    "\"Not analyzed\" includes the routine lines of programs such as systemd. It "
+                    "needs your attention only if the source is degraded."
+                } }
+            }
             @if !request.can_write(Resource::Threats) {
                 footer.foot { span { "Dismissing a source: " (not_allowed(request)) } }
             }

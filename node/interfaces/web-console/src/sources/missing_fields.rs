@@ -58,7 +58,7 @@ pub async fn panel(api: &Console, request: &PageRequest) -> Html {
             }
             p.foot { span {
                 "Detection relies on these fields. Some gaps are normal: an unanswered connection "
-                "has no duration."
+                "has no duration, and a local logon has no source."
                 @if rows.len() > MAX_ROWS {
                     " Filter by name to see " (number((rows.len() - MAX_ROWS) as u64)) " more."
                 }
