@@ -159,7 +159,7 @@ fn delivery_log(messages: Result<Gathered<Vec<DeliveryLogEntry>>, Error>) -> Htm
                                 @match delivery.outcome {
                                     DeliveryOutcome::Sent => "sent",
                                     DeliveryOutcome::Refused => b.bad { "rejected" },
-                                    DeliveryOutcome::Failed => b.warn { "retried" },
+                                    DeliveryOutcome::Failed => b.warn { "failed" },
                                 }
                                 @if let Some(error) = &delivery.reason {
                                     " " span.soft { (visible(error)) }

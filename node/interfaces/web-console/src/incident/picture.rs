@@ -58,7 +58,7 @@ pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Html {
             (export_links(case))
         },
     };
-    panel("picture", "The attack", "", &body)
+    panel("picture", "What happened", "", &body)
 }
 
 pub(super) fn missing_nodes(names: &[String]) -> Html {
