@@ -91,6 +91,7 @@ fn head(file: &RunReport) -> Html {
             p {
                 code { (replay) }
                 button type="button" data-copy=(replay) { "Copy" }
+                span.soft { " Run it in the directory of this report." }
             }
             p.soft {
                 (pluralize(file.plan.nodes.len(), "node")) " in "
