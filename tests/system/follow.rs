@@ -72,6 +72,14 @@ fn start(dir: &Path) -> Child {
         .unwrap()
 }
 
+/// Returns whether the process has installed its handler, without which the signal would kill it.
+fn handles_sigterm(child: &Child) -> bool {
+    const SIGTERM_BIT: u64 = 1 << (15 - 1);
+    let status = std::fs::read_to_string(format!("/proc/{}/status", child.id())).unwrap();
+    let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:")).unwrap();
+    u64::from_str_radix(caught.trim(), 16).unwrap() & SIGTERM_BIT != 0
+}
+
 fn scored_events(dir: &Path) -> u64 {
     let store = open_store(dir);
     let view = store.view().unwrap();
@@ -101,9 +109,11 @@ fn run_with_kills(kills: u32, seed: u64) {
     // The store can be read only between runs, and a slow machine may need several.
     until("every line is analyzed", || {
         let child = start(dir);
+        until("it handles SIGTERM", || handles_sigterm(&child).then_some(()));
         thread::sleep(Duration::from_secs(2));
         signal(&child, "TERM");
-        assert!(wait_for_exit(child).status.success(), "{}", stderr());
+        let status = wait_for_exit(child).status;
+        assert!(status.success(), "{status}: {}", stderr());
         (scored_events(dir) >= written.lines).then_some(())
     });
     check(dir, &written);
