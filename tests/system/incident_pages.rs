@@ -4,6 +4,7 @@ use crate::support::cluster::Cluster;
 use crate::support::logs::log_cleared;
 use crate::support::queries::items;
 use crate::support::session::{Session, invite};
+use serde_json::Value;
 use std::time::{Duration, Instant};
 
 /// Prints the median and the maximum time of `run`.
@@ -33,7 +34,8 @@ fn pages_with_100_000_findings_in_5_000_incidents() {
     let ann = Session::sign_in(cluster.port, &invite(cluster.dir(), "ann", "analyst"));
     ann.wait_for("/threats", "100,000 open findings");
     ann.wait_for("/", "5,000 open incidents");
-    let all = cluster.get(0, "/api/v1/incidents?limit=100");
+    let (status, all) = cluster.request(0, "GET /api/v1/incidents?limit=100", &Value::Null);
+    assert_eq!((status, items(&all).count()), (200, 100), "{all}");
     let ids: Vec<&str> = items(&all).map(|it| it["id"].as_str().unwrap()).collect();
     let get = |path: &str, text: &str| assert!(ann.get(path).body.contains(text), "{path}");
     let pages = |load: &str, first: usize| {
