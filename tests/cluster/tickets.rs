@@ -76,6 +76,16 @@ fn add_jira(site: &Site, options: &str) -> MockService {
     tickets
 }
 
+/// Changes the cluster's only incident, and waits for the effects.
+fn patch_incident(site: &Site, change: &Value) {
+    let cluster = &site.cluster;
+    let incidents = cluster.get(0, "/api/v1/incidents?status=all");
+    let id = items(&incidents).next().unwrap()["id"].as_str().unwrap();
+    let (status, body) = cluster.request(1, &format!("PATCH /api/v1/incidents/{id}"), change);
+    assert_eq!(status, 200, "{body}");
+    cluster.settle();
+}
+
 /// Publishes a playbook without a success estimate, which posts its `__address__` to `firewall`.
 fn add_blocking(site: &Site, firewall: &MockService) {
     let cluster = &site.cluster;
@@ -165,17 +175,10 @@ fn escalation_by_an_analyst_and_reminders_update_one_ticket() {
 #[test]
 fn reopened_incident_reopens_its_ticket() {
     let site = Site::start();
-    let cluster = &site.cluster;
     let tickets = add_jira(&site, " --transition Done");
     send(&site, &break_in());
-    cluster.settle();
-    let incidents = cluster.get(0, "/api/v1/incidents");
-    let id = items(&incidents).next().unwrap()["id"].as_str().unwrap();
-    let patch = |change: Value| {
-        let (status, body) = cluster.request(1, &format!("PATCH /api/v1/incidents/{id}"), &change);
-        assert_eq!(status, 200, "{body}");
-        cluster.settle();
-    };
+    site.cluster.settle();
+    let patch = |change| patch_incident(&site, &change);
 
     patch(json!({ "status": "closed", "reason": "true_positive" }));
     assert_eq!(category(&tickets), "done");
@@ -189,17 +192,10 @@ fn reopened_incident_reopens_its_ticket() {
 #[test]
 fn reopening_with_a_higher_severity_moves_and_renames_the_ticket() {
     let site = Site::start();
-    let cluster = &site.cluster;
     let tickets = add_jira(&site, " --transition Done");
     send(&site, &guesses("45.0.0.9", "root", "gate1", 30));
-    cluster.settle();
-    let incidents = cluster.get(0, "/api/v1/incidents");
-    let id = items(&incidents).next().unwrap()["id"].as_str().unwrap();
-    let patch = |change: Value| {
-        let (status, body) = cluster.request(1, &format!("PATCH /api/v1/incidents/{id}"), &change);
-        assert_eq!(status, 200, "{body}");
-        cluster.settle();
-    };
+    site.cluster.settle();
+    let patch = |change| patch_incident(&site, &change);
     patch(json!({ "severity": "medium" }));
     patch(json!({ "status": "closed", "reason": "true_positive" }));
     assert_eq!(category(&tickets), "done");
