@@ -1,5 +1,6 @@
 //! A minimal WebDriver client that drives Debian's Chromium.
 
+use crate::support::session::invite;
 use crate::support::wait::until;
 use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
@@ -23,6 +24,10 @@ const CHROMIUM_FLAGS: [&str; 8] = [
 
 /// The JSON key of a WebDriver element reference.
 const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
+
+/// WebDriver's keys for selecting a field's text, and for Enter.
+pub const SELECT_ALL: &str = "\u{e009}a\u{e000}";
+pub const ENTER: &str = "\u{e007}";
 
 /// A `chromedriver` process that is killed on drop.
 pub struct Driver {
@@ -99,6 +104,14 @@ impl Driver {
             json!({ "capabilities": { "alwaysMatch": { "goog:chromeOptions": options } } });
         let session = self.request("POST /session", &capabilities).unwrap();
         Browser { driver: self, session: session["sessionId"].as_str().unwrap().to_owned() }
+    }
+
+    /// Starts a browser in which an analyst is signed in to the cluster in `dir`.
+    pub fn sign_in_analyst(&self, dir: &Path) -> Browser<'_> {
+        let browser = self.browser(dir);
+        browser.open(&invite(dir, "ann", "analyst"));
+        browser.wait_for_text("#nav", "Incidents");
+        browser
     }
 }
 

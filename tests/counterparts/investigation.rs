@@ -1,15 +1,10 @@
 //! Follows the guide to investigations in a browser, on generated logs and three nodes.
 
-use crate::browser::{Browser, Driver};
+use crate::browser::{Browser, Driver, ENTER, SELECT_ALL};
 use crate::support::cluster::Cluster;
-use crate::support::session::invite;
 use crate::support::wait::until;
 use serde_json::json;
 use std::fs;
-
-/// WebDriver's keys for selecting a field's text, and for Enter.
-const SELECT_ALL: &str = "\u{e009}a\u{e000}";
-const ENTER: &str = "\u{e007}";
 
 /// Generates and sends the logs of a campaign. Returns its actors, according to the labels.
 fn send_campaign(cluster: &Cluster, campaign: &str, format: &str) -> Vec<String> {
@@ -21,13 +16,6 @@ fn send_campaign(cluster: &Cluster, campaign: &str, format: &str) -> Vec<String>
     let labels = fs::read_to_string(cluster.dir().join(format!("{campaign}.labels.csv"))).unwrap();
     let actors = labels.lines().nth(1).unwrap().split(',').nth(3).unwrap();
     actors.split(' ').map(str::to_owned).collect()
-}
-
-fn sign_in<'a>(driver: &'a Driver, cluster: &Cluster) -> Browser<'a> {
-    let browser = driver.browser(cluster.dir());
-    browser.open(&invite(cluster.dir(), "ann", "analyst"));
-    browser.wait_for_text("#nav", "Incidents");
-    browser
 }
 
 /// Searches the queue, and waits for the result.
@@ -54,7 +42,7 @@ fn analyst_traces_an_intrusion_from_the_queue() {
     let actors = send_campaign(&cluster, "intrusion", "windows");
     let [account, address, host] = &actors[..] else { panic!("{actors:?}") };
     let host = host.split('.').next().unwrap();
-    let ann = sign_in(&driver, &cluster);
+    let ann = driver.sign_in_analyst(cluster.dir());
 
     // How did the intruder get in?
     search_queue(&ann, &format!("host={host}* severity>=high"));
@@ -94,7 +82,7 @@ fn analyst_hunts_for_an_upload_and_opens_an_incident() {
     let driver = Driver::start();
     let cluster = Cluster::start();
     let sender = send_campaign(&cluster, "exfiltration", "zeek-tsv").remove(0);
-    let ann = sign_in(&driver, &cluster);
+    let ann = driver.sign_in_analyst(cluster.dir());
 
     // Which host sent the most data?
     ann.click("#nav a[href='/events']");

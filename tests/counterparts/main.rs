@@ -16,6 +16,7 @@ mod console;
 mod deploy;
 mod install;
 mod investigation;
+mod late_responses;
 mod nats;
 mod packages;
 mod packets;

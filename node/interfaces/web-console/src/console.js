@@ -230,9 +230,18 @@
     box.replaceChildren(Object.assign(document.createElement("span"), { textContent: words }));
     box.hidden = false;
   };
-  const visit = (url, push) => {
+  // A later link or form cancels the visit, so that a slow page does not replace a newer one.
+  let pendingVisit = null;
+  const visit = async (url, push) => {
     const started = performance.now();
-    return fetch(url).then((answer) => show(answer, push, started), () => location.assign(url));
+    pendingVisit?.abort();
+    pendingVisit = new AbortController();
+    const { signal } = pendingVisit;
+    try {
+      await show(await fetch(url, { signal }), push, started);
+    } catch {
+      if (!signal.aborted) location.assign(url);
+    }
   };
   addEventListener("click", (event) => {
     const button = event.target.closest("[data-show]");
@@ -264,6 +273,7 @@
       visit(at, true);
       return;
     }
+    pendingVisit?.abort();
     const buttons = $$("button:enabled", form);
     for (const button of buttons) button.disabled = true;
     const started = performance.now();
@@ -325,10 +335,12 @@
 
   // ---- a list with a reading pane, which shows the row that has the focus
   let peeking = 0;
+  let chosenRow = null;
   const peek = async (row) => {
     const answer = await fetch(row.dataset.peek).catch(() => null);
-    if (!answer?.ok || !row.isConnected) return;
+    if (!answer?.ok) return;
     const next = new DOMParser().parseFromString(await answer.text(), "text/html");
+    if (row !== chosenRow || !row.isConnected) return;
     for (const other of $$("[data-peek][aria-current]")) other.removeAttribute("aria-current");
     row.setAttribute("aria-current", "true");
     $("#peek")?.replaceWith(next.getElementById("peek"));
@@ -336,6 +348,7 @@
   };
   addEventListener("focusin", (event) => {
     const row = event.target.closest("[data-peek]");
+    chosenRow = row ?? chosenRow;
     clearTimeout(peeking);
     if (row && row.getAttribute("aria-current") !== "true") peeking = setTimeout(peek, 60, row);
   });
