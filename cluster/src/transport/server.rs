@@ -296,7 +296,7 @@ impl Inner {
             let caller = Arc::clone(&caller);
             let frames = frames.clone();
             tasks.spawn(async move {
-                respond(&*handler, &caller, request, parent, &frames).await;
+                respond(&*handler, &caller, request, parent, &frames, permit.semaphore()).await;
                 drop(permit);
             });
         }
@@ -310,14 +310,15 @@ async fn respond(
     request: Frame,
     parent: Option<TraceContext>,
     frames: &mpsc::Sender<(Instant, Frame)>,
+    in_flight: &Semaphore,
 ) {
     let span = parent.map_or_else(Span::none, |parent| parent.adopt(rpc_span(caller)));
     let response = handler.handle_request(caller, request.body).instrument(span);
 
-    // Only operators' control requests get keepalives. Nodes and log shippers rely on the silence
-    // timeout to abandon a peer that is stuck.
-    let body = if caller.lane == Lane::Control && caller.region().is_none() {
-        with_keepalives(response, frames).await
+    // Only control requests get keepalives. On the other lanes, nodes and log shippers rely on the
+    // silence timeout to abandon a peer that is stuck.
+    let body = if caller.lane == Lane::Control {
+        with_keepalives(response, frames, in_flight).await
     } else {
         response.await
     };
@@ -333,14 +334,18 @@ async fn respond(
 async fn with_keepalives(
     response: impl Future<Output = Vec<u8>>,
     frames: &mpsc::Sender<(Instant, Frame)>,
+    in_flight: &Semaphore,
 ) -> Vec<u8> {
     let mut response = pin!(response);
     loop {
         if let Ok(body) = timeout(KEEPALIVE_INTERVAL, &mut response).await {
             return body;
         }
-        // The frames in a full queue are signs of life themselves.
-        let _ = frames.try_send((Instant::now(), Frame::keepalive()));
+        // Hung requests could block a full connection forever, so let the client replace it.
+        if in_flight.available_permits() > 0 {
+            // The frames in a full queue are signs of life themselves.
+            let _ = frames.try_send((Instant::now(), Frame::keepalive()));
+        }
     }
 }
 

@@ -287,6 +287,37 @@ async fn request_of_an_operator_may_outlast_the_silence_timeout() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn control_request_of_a_node_may_outlast_the_silence_timeout() {
+    let (net, cluster) = (MemoryConnector::default(), Cluster::new("acme"));
+    let a = node(&net, cluster.node("one"), 1, "a");
+    let b = node(&net, cluster.node("two"), 2, "b");
+    let within = 4 * limits::SILENCE_TIMEOUT;
+
+    // A node's API calls that node itself, and its peers.
+    for caller in [&b, &a] {
+        let response = caller.transport.call("b", 2, Lane::Control, b"long".to_vec(), within).await;
+        assert!(response.as_ref().is_ok_and(|body| body.ends_with(b" 4")), "{response:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn control_connection_that_is_full_of_hung_requests_is_replaced() {
+    let (net, cluster) = (MemoryConnector::default(), Cluster::new("acme"));
+    let a = node(&net, cluster.node("one"), 1, "a");
+    let b = node(&net, cluster.node("two"), 2, "b");
+    let short = Duration::from_millis(10);
+    for _ in 0..limits::MAX_IN_FLIGHT {
+        let never = a.transport.call("b", 2, Lane::Control, b"never".to_vec(), short).await;
+        assert!(matches!(never, Err(Error::Timeout)), "{never:?}");
+    }
+
+    sleep(limits::SILENCE_TIMEOUT + Duration::from_secs(1)).await;
+
+    call(&a.transport, 2, Lane::Control, b"x").await.unwrap();
+    assert_eq!(b.server.stats().established, 2, "the client did not reconnect");
+}
+
+#[tokio::test(start_paused = true)]
 async fn server_closes_abandoned_connection() {
     let (net, cluster) = (MemoryConnector::default(), Cluster::new("acme"));
     let _b = node(&net, cluster.node("two"), 2, "b");
