@@ -23,7 +23,8 @@ use tokio::time::Instant;
 pub trait Service: Send + Sync + 'static {
     /// The name on the wire. A released name never changes.
     const NAME: &'static str;
-    /// The time that an operator's request may take, if it needs more than a commit does.
+    /// The time that a request may take, if it needs more than a commit does. The node ends the
+    /// request then, however long its caller is willing to wait.
     const TIME_LIMIT: Option<Duration> = None;
     type Request: Message;
     type Response: Message;

@@ -310,6 +310,19 @@ fn policy_holds_a_collector_without_its_secret() {
 }
 
 #[test]
+fn api_of_every_node_waits_for_the_test_of_a_slow_service() {
+    let cluster = Cluster::start();
+    let service = Service::start(Vendor::Okta);
+    service.connect(&cluster, &[]).unwrap();
+    service.server.state().delay = Duration::from_secs(7);
+
+    for node in 0..3 {
+        let (status, body) = cluster.request(node, "POST /api/v1/collectors/okta/test", &json!({}));
+        assert_eq!(status, 204, "node {node}: {body}");
+    }
+}
+
+#[test]
 fn cluster_that_is_not_upgraded_refuses_a_collector() {
     let world = ThreeNodes::start_at_level(Some(4));
     let command = Service::start(Vendor::Okta).command();

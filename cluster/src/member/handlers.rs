@@ -194,13 +194,11 @@ fn joining_node(
 }
 
 impl Inner {
-    /// Responds before the client's silence timeout drops the connection. Operators receive
-    /// keepalives, so a service may take longer for them. They are the callers without a region.
+    /// Responds within the time of a commit, or within the limit of the service that is called.
+    /// That limit applies to nodes too, because the API makes its users' requests as its node.
     async fn control_in_time(&self, caller: &Caller, request: ControlRequest) -> ControlResponse {
         let limit = match &request {
-            ControlRequest::Call { service, .. } if caller.region().is_none() => {
-                self.services.time_limit(service)
-            }
+            ControlRequest::Call { service, .. } => self.services.time_limit(service),
             _ => None,
         };
 

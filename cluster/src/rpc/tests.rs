@@ -51,7 +51,10 @@ async fn registry_serves_current_and_legacy_calls() {
 
     node.services.register(&Arc::new(Echo));
     assert_eq!(echo(b"read").await.unwrap(), b"read");
-    assert_eq!(echo(b"long").await.unwrap(), b"long");
+    let long = b"long".to_vec();
+    let (of_operator, of_node) =
+        tokio::join!(echo(&long), call::<Echo>(&node.transport, "eu-1", &long, TIMEOUT));
+    assert_eq!([of_operator.unwrap(), of_node.unwrap()], [b"long"; 2]);
     assert!(matches!(echo(b"write").await, Err(Error::Rejected(reason)) if reason.contains("ann")));
     assert!(matches!(echo(b"slow").await, Err(Error::OutcomeUnknown(cause)) if cause == "timeout"));
     assert!(echo(b"newer").await.unwrap_err().to_string().ends_with("upgrade it first"));

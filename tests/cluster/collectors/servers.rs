@@ -10,6 +10,7 @@
 
 mod aws;
 
+use crate::os::thread::sleep;
 use crate::support::mock::{MockService, Request, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
@@ -19,6 +20,7 @@ use ring::signature::{KeyPair as _, RSA_PKCS1_2048_8192_SHA256, RsaKeyPair, Unpa
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 pub const TENANT: &str = "6f1c1d2e-0000-4000-8000-000000000001";
 pub const SECRET: &str = "top&secret";
@@ -57,6 +59,8 @@ struct Entry {
 #[derive(Default)]
 pub struct State {
     pub lacks_permission: bool,
+    /// The time that each response takes.
+    pub delay: Duration,
     pub requests: usize,
     /// The records that have been returned, including repeats.
     pub served: usize,
@@ -80,6 +84,10 @@ impl Server {
         let service = MockService::start(move |service, socket| {
             let request = Request::read(socket)?;
             let base = format!("http://{}", service.address);
+            let delay = shared.lock().unwrap().delay;
+            if !delay.is_zero() {
+                sleep(delay);
+            }
             let response = shared.lock().unwrap().serve(vendor, &base, &request);
             response.write(socket)
         });
