@@ -10,10 +10,8 @@ use coordination::control_log::{Command, PrivacyChange};
 use erasure::Subject;
 use privacy::{
     ErasureList, Preview, PrivacyRequest, PrivacyResponse, PrivacyService, PrivacyStatus,
+    REQUEST_TIMEOUT,
 };
-use std::time::Duration;
-
-const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A person whose data may be exported or erased, with a preview of that data.
 pub struct FoundSubject {
@@ -23,7 +21,8 @@ pub struct FoundSubject {
 
 impl NodeClient {
     async fn privacy(&self, request: &PrivacyRequest) -> Result<PrivacyResponse, Error> {
-        Ok(rpc::call::<PrivacyService>(&self.transport, &self.address, request, TIMEOUT).await?)
+        Ok(rpc::call::<PrivacyService>(&self.transport, &self.address, request, REQUEST_TIMEOUT)
+            .await?)
     }
 
     /// Passes each record of a subject on this node to `write`, as a line of JSON. It is audited.

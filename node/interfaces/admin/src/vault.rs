@@ -8,14 +8,11 @@
 use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};
 use cluster::rpc;
 use encryption::{
-    GENERATION_FLAG, SCOPE_FLAG, Scope, VaultRequest, VaultService, VaultStatus, required_scope,
+    GENERATION_FLAG, REQUEST_TIMEOUT, SCOPE_FLAG, Scope, VaultRequest, VaultService, VaultStatus,
+    required_scope,
 };
 use model_service::rollout::signatures::{Signer, signer_flag};
-use std::time::Duration;
 use vault::signing::PublicKey;
-
-/// Long enough for a node whose master key comes from a command that calls a remote service.
-const VAULT_TIMEOUT: Duration = Duration::from_secs(10);
 
 impl ClusterClient {
     async fn call_vaults(
@@ -23,7 +20,7 @@ impl ClusterClient {
         request: fn() -> VaultRequest,
     ) -> Result<NodeResults<VaultStatus>, Error> {
         self.broadcast(|NodeClient { transport, address }| async move {
-            Ok(rpc::call::<VaultService>(&transport, &address, &request(), VAULT_TIMEOUT).await?)
+            Ok(rpc::call::<VaultService>(&transport, &address, &request(), REQUEST_TIMEOUT).await?)
         })
         .await
     }

@@ -169,6 +169,7 @@ impl AuditReport {
 
 impl rpc::Service for AuditService {
     const NAME: &'static str = "audit";
+    const TIME_LIMIT: Option<Duration> = Some(TIMEOUT);
     type Request = AuditRequest;
     type Response = AuditReport;
 

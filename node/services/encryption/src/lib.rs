@@ -17,7 +17,8 @@ pub use adapters::staging;
 pub use config::{VaultConfig, VaultConfigError};
 pub use local::{NodeVault, TenantFiles, VaultSetup};
 pub use service::{
-    GENERATION_FLAG, SCOPE_FLAG, VaultRequest, VaultService, VaultStatus, required_scope,
+    GENERATION_FLAG, REQUEST_TIMEOUT, SCOPE_FLAG, VaultRequest, VaultService, VaultStatus,
+    required_scope,
 };
 pub use vault::Scope;
 

@@ -27,6 +27,9 @@ use vault::Scope;
 pub const SCOPE_FLAG: &str = "vault.scope";
 pub const GENERATION_FLAG: Flag<u64> = Flag::from_static("vault.generation");
 
+/// Long enough for a node whose master key comes from a command that calls a remote service.
+pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+
 const INTERVAL: Duration = Duration::from_millis(500);
 /// The pause after a failure, which may have run the key command.
 const RETRY_INTERVAL: Duration = Duration::from_secs(10);
@@ -182,6 +185,7 @@ impl Reporter for VaultService {
 
 impl rpc::Service for VaultService {
     const NAME: &'static str = "vault";
+    const TIME_LIMIT: Option<Duration> = Some(REQUEST_TIMEOUT);
     type Request = VaultRequest;
     type Response = VaultStatus;
 

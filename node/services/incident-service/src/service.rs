@@ -21,7 +21,8 @@ mod snapshots;
 pub use progress::IncidentProgress;
 
 use crate::limits::{
-    LIST_CHUNK_BYTES, MAX_CONCURRENT_UPDATES, MAX_RECORDS_PER_MESSAGE, TICK, TIMELINE_PAGE_BYTES,
+    CLIENT_TIMEOUT, LIST_CHUNK_BYTES, MAX_CONCURRENT_UPDATES, MAX_RECORDS_PER_MESSAGE, TICK,
+    TIMELINE_PAGE_BYTES,
 };
 use crate::message::ListFormat;
 use crate::replica::Replica;
@@ -463,6 +464,7 @@ impl IncidentService {
 
 impl rpc::Service for IncidentService {
     const NAME: &'static str = "incidents";
+    const TIME_LIMIT: Option<Duration> = Some(CLIENT_TIMEOUT);
     type Request = IncidentRequest;
     type Response = IncidentResponse;
 

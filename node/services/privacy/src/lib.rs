@@ -14,7 +14,9 @@ mod service;
 pub use export::{Preview, subject, subject_within};
 pub use node_data::NodeData;
 pub use retention::{InvalidRetention, RetentionConfig, RetentionRule};
-pub use service::{ErasureList, PrivacyRequest, PrivacyResponse, PrivacyService, PrivacyStatus};
+pub use service::{
+    ErasureList, PrivacyRequest, PrivacyResponse, PrivacyService, PrivacyStatus, REQUEST_TIMEOUT,
+};
 
 #[cfg(test)]
 testkit::install_content!();

@@ -28,6 +28,9 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout_at};
 
+/// Long enough for a preview, which reads the node's data about a person.
+pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+
 const INTERVAL: Duration = Duration::from_millis(250);
 const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 /// The interval of retention, and of sweeps for samples of old logs that were sent again.
@@ -373,6 +376,7 @@ impl Reporter for PrivacyService {
 
 impl rpc::Service for PrivacyService {
     const NAME: &'static str = "privacy";
+    const TIME_LIMIT: Option<Duration> = Some(REQUEST_TIMEOUT);
     type Request = PrivacyRequest;
     type Response = PrivacyResponse;
 

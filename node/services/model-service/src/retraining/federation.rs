@@ -61,6 +61,7 @@ impl RegionalTrainer {
 
 impl rpc::Service for RegionalTrainer {
     const NAME: &'static str = "federation";
+    const TIME_LIMIT: Option<Duration> = Some(REGION_TIMEOUT);
     type Request = RegionRequest;
     type Response = RegionResponse;
 
