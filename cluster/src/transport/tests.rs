@@ -288,7 +288,8 @@ async fn request_of_an_operator_may_outlast_the_silence_timeout() {
 
 #[tokio::test(start_paused = true)]
 async fn control_request_of_a_node_may_outlast_the_silence_timeout() {
-    let (net, cluster) = (MemoryConnector::default(), Cluster::new("acme"));
+    let net = MemoryConnector::default();
+    let cluster = Cluster::new("acme");
     let a = node(&net, cluster.node("one"), 1, "a");
     let b = node(&net, cluster.node("two"), 2, "b");
     let within = 4 * limits::SILENCE_TIMEOUT;
@@ -302,7 +303,8 @@ async fn control_request_of_a_node_may_outlast_the_silence_timeout() {
 
 #[tokio::test(start_paused = true)]
 async fn control_connection_that_is_full_of_hung_requests_is_replaced() {
-    let (net, cluster) = (MemoryConnector::default(), Cluster::new("acme"));
+    let net = MemoryConnector::default();
+    let cluster = Cluster::new("acme");
     let a = node(&net, cluster.node("one"), 1, "a");
     let b = node(&net, cluster.node("two"), 2, "b");
     let short = Duration::from_millis(10);
