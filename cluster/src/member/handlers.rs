@@ -63,6 +63,14 @@ impl RequestHandler for Inner {
         })
     }
 
+    fn needs_keepalives(&self, caller: &Caller, request: &[u8]) -> bool {
+        match caller.lane {
+            Lane::Control => true,
+            Lane::Data => self.data.needs_keepalives(caller, request),
+            Lane::Raft | Lane::Gossip | Lane::Bulk | Lane::Actors => false,
+        }
+    }
+
     fn handle_stream(&self, caller: Caller, stream: BoxStream) {
         self.services.accept_stream(caller, stream);
     }

@@ -32,8 +32,8 @@ pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// alone would back off for minutes.
 pub const SILENCE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The interval at which the server signals that it is still handling a control request. It
-/// leaves room for a delay within [`SILENCE_TIMEOUT`].
+/// The interval at which the server signals that it is still handling a slow request. It leaves
+/// room for a delay within [`SILENCE_TIMEOUT`].
 pub const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The initial reconnect backoff. It doubles with each failure and has jitter.

@@ -34,6 +34,12 @@ pub trait RequestHandler: Send + Sync + 'static {
     fn handle_request<'a>(&'a self, caller: &'a Caller, request: Vec<u8>)
     -> BoxFuture<'a, Vec<u8>>;
 
+    /// Returns whether the caller should keep waiting while a request is handled. Otherwise, it
+    /// drops a silent connection, which cancels the requests that are stuck on it.
+    fn needs_keepalives(&self, caller: &Caller, _request: &[u8]) -> bool {
+        caller.lane == Lane::Control
+    }
+
     /// Takes over a connection on [`Lane::Actors`]. By default it is closed.
     fn handle_stream(&self, _caller: Caller, _stream: BoxStream) {}
 }
@@ -313,11 +319,10 @@ async fn respond(
     in_flight: &Semaphore,
 ) {
     let span = parent.map_or_else(Span::none, |parent| parent.adopt(rpc_span(caller)));
+    let needs_keepalives = handler.needs_keepalives(caller, &request.body);
     let response = handler.handle_request(caller, request.body).instrument(span);
 
-    // Only control requests get keepalives. On the other lanes, nodes and log shippers rely on the
-    // silence timeout to abandon a peer that is stuck.
-    let body = if caller.lane == Lane::Control {
+    let body = if needs_keepalives {
         with_keepalives(response, frames, in_flight).await
     } else {
         response.await

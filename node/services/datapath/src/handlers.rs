@@ -9,7 +9,9 @@
 //! was already analyzed in sorted order. Each `DataRequest` variant documents its own request.
 
 use crate::analytics::triage_time;
-use crate::limits::{MAX_HIT_LISTS_PER_PAGE, MAX_HOUR_DIGESTS, MIN_EVENTS_FOR_COST};
+use crate::limits::{
+    MAX_HIT_LISTS_PER_PAGE, MAX_HOUR_DIGESTS, MAX_QUERY_BYTES, MIN_EVENTS_FOR_COST,
+};
 use crate::protocol::lane::respond;
 use crate::protocol::message::{
     self, CopiedLog, DataRequest, DataResponse, Share, SiteChoice, SiteTarget,
@@ -430,6 +432,20 @@ impl RequestHandler for DataPath {
         let response = self.handle_request(caller, request);
         Box::pin(async move { message::encode_response(&response.await) })
     }
+
+    /// Only forecasts and explanations may be slow. A sender repeats any other request that stalls,
+    /// so the stalled one should be cancelled.
+    fn needs_keepalives(&self, _: &Caller, request: &[u8]) -> bool {
+        if request.len() > MAX_QUERY_BYTES {
+            return false;
+        }
+        matches!(
+            decode(request).map(|unwrapped| unwrapped.request),
+            Ok(DataRequest::Forecasts(_)
+                | DataRequest::Explain { .. }
+                | DataRequest::ExplainAsConfigured { .. })
+        )
+    }
 }
 
 #[cfg(test)]
@@ -437,15 +453,33 @@ mod tests {
     use super::*;
     use cluster::transport::{Identity, Lane, Role};
 
-    #[test]
-    fn shipper_reads_only_the_ledger() {
-        let caller = |role| Caller {
+    fn caller(role: Role) -> Caller {
+        Caller {
             identity: Identity::operator_as("dev", "ann", role).unwrap(),
             issued: domain::Timestamp::from_micros(0),
             node: 0,
             lane: Lane::Data,
             tenant: None,
+        }
+    }
+
+    #[test]
+    fn only_forecasts_and_explanations_get_keepalives() {
+        let needs_keepalives = |request| {
+            let request = message::encode(&request, &[]).unwrap();
+            DataPath::default().needs_keepalives(&caller(Role::Viewer), &request)
         };
+        let id = FindingId(1);
+
+        assert!(needs_keepalives(DataRequest::Forecasts(OutlookQuery::default())));
+        assert!(needs_keepalives(DataRequest::Explain { id, budget: String::new(), verify: true }));
+        assert!(needs_keepalives(DataRequest::ExplainAsConfigured { id, verify: true }));
+        assert!(!needs_keepalives(DataRequest::Ledger { source: "a".into() }));
+        assert!(!needs_keepalives(DataRequest::CheckpointVersions));
+    }
+
+    #[test]
+    fn shipper_reads_only_the_ledger() {
         let id = FindingId(1);
         let query = OutlookQuery { region: None, source: None, class: None, until: None };
 

@@ -220,6 +220,9 @@ pub const MAX_CONCURRENT_FORECASTS: usize = 4;
 /// that detection is not starved.
 pub const MAX_CONCURRENT_EXPLANATIONS: usize = 1;
 
+/// The size above which a request cannot be a query, and need not be decoded to find that out.
+pub const MAX_QUERY_BYTES: usize = 4_096;
+
 /// Events required before the CPU cost per event is reported. Startup cost dominates until then.
 pub const MIN_EVENTS_FOR_COST: u64 = 10_000;
 

@@ -60,6 +60,7 @@ static RULES: LazyLock<Arc<RuleSet>> = LazyLock::new(|| Arc::new(RuleSet::built_
 
 struct TestNode {
     listener: TransportServer,
+    data: Arc<DataPath>,
     findings: Arc<Replication>,
     running: JoinHandle<Result<(), Error>>,
 }
@@ -208,7 +209,8 @@ impl TestCluster {
                 configured: None,
             },
         };
-        TestNode { listener, findings, running: tokio::spawn(data.run(deps)) }
+        let running = tokio::spawn(Arc::clone(&data).run(deps));
+        TestNode { listener, data, findings, running }
     }
 
     /// Sends a log, resuming from the position in `sent`.

@@ -113,3 +113,30 @@ async fn remote_finding_is_explained_and_its_label_applied() {
         node.kill().await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn explanation_may_wait_longer_than_a_connection_may_be_silent() {
+    let cluster = TestCluster::new(&[(1, "eu"), (2, "us")]);
+    let nodes = [cluster.start(1).await, cluster.start(2).await];
+    assert!(cluster.send(&scan(), &[1], Durability::Local, &mut SendProgress::default()).await);
+    let mut records = Vec::new();
+    for node in &nodes {
+        records.extend(node.findings.list(&FindingQuery::default()).await.records);
+    }
+    let finding = records.iter().find(|record| record.entity.to_string() == "10.0.0.7").unwrap();
+
+    // Other explanations occupy the first node until the transport's five seconds have passed.
+    let explanations = &nodes[0].data.running().unwrap().explanations;
+    let all_permits = limits::MAX_CONCURRENT_EXPLANATIONS as u32;
+    let occupied = explanations.acquire_many(all_permits).await.unwrap();
+    let release = async {
+        tokio::time::sleep(Duration::from_secs(6)).await;
+        drop(occupied);
+    };
+
+    tokio::join!(assert_explained(&cluster, finding.id), release);
+
+    for node in nodes {
+        node.kill().await;
+    }
+}
