@@ -2,18 +2,14 @@
 
 use crate::{Error, NodeClient};
 use cluster::rpc;
-use node_health::progress::{NodeProgress, ProgressRequest, ProgressService};
-use std::time::Duration;
-
-/// A node may have to group its findings before it responds.
-const CALL_TIMEOUT: Duration = Duration::from_secs(30);
+use node_health::progress::{NodeProgress, ProgressRequest, ProgressService, REQUEST_TIMEOUT};
 
 impl NodeClient {
     /// Returns the node's progress, or `None` if it runs a release that does not report it.
     pub async fn progress(&self) -> Result<Option<NodeProgress>, Error> {
         let request = ProgressRequest {};
         let call =
-            rpc::call::<ProgressService>(&self.transport, &self.address, &request, CALL_TIMEOUT);
+            rpc::call::<ProgressService>(&self.transport, &self.address, &request, REQUEST_TIMEOUT);
         match call.await {
             Ok(progress) => Ok(Some(progress)),
             // The service rejects nothing and every role may call it, so a rejection means that the

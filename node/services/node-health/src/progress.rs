@@ -12,6 +12,10 @@ use observability::{Backlog, Monitor};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock, Weak};
+use std::time::Duration;
+
+/// A node may have to group its findings before it responds.
+pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Asks a node for its [`NodeProgress`].
 #[derive(Serialize, Deserialize)]
@@ -102,6 +106,7 @@ impl ProgressService {
 
 impl rpc::Service for ProgressService {
     const NAME: &'static str = "progress";
+    const TIME_LIMIT: Option<Duration> = Some(REQUEST_TIMEOUT);
     type Request = ProgressRequest;
     type Response = NodeProgress;
 
