@@ -70,6 +70,26 @@ fn library_faults_have_no_ignored_keys() {
     }
 }
 
+/// The first node of the first region bootstraps a cluster of real nodes, and leads it until a
+/// fault interferes.
+#[test]
+fn library_experiments_that_require_a_new_leader_disturb_the_first_one() {
+    for (name, text) in library::EXPERIMENTS {
+        let experiment = Experiment::parse(text).unwrap();
+        if !experiment.invariants.sometimes.iter().any(|goal| goal == "leader-changed") {
+            continue;
+        }
+
+        let first_region = experiment.topology.regions.keys().next().unwrap();
+        let disturbs_leader = experiment.faults.iter().any(|fault| match &fault.target {
+            Some(Target::Role(Role::Leader) | Target::All) => true,
+            Some(Target::Region(region)) => region == first_region,
+            _ => false,
+        });
+        assert!(disturbs_leader, "{name} is always inconclusive on real nodes");
+    }
+}
+
 #[test]
 fn default_voters_are_spread_over_regions() {
     let topology = Experiment::parse(SMALL).unwrap().topology;
