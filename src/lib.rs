@@ -54,6 +54,9 @@ mod exit {
     /// Verification failed: `explain --verify` could not reproduce the stored scores, or `audit
     /// verify` found a broken hash chain.
     pub const NOT_VERIFIED: u8 = 4;
+    /// The result is incomplete: a part of the input was left out, a node did not answer, or the
+    /// outcome is still pending. `--allow-incomplete` accepts it.
+    pub const INCOMPLETE: u8 = 5;
     /// Interrupted before the end of the input.
     pub const INTERRUPTED: u8 = 130;
 

@@ -6,16 +6,38 @@
 //! | Time range | `--since TIME`, `--until TIME` | A date, a time or an age |
 //! | Format of standard output | `--output FORMAT` | `text`, `json`, `ndjson`, `csv` |
 //! | Destination | `--out FILE`, `--out DIR` | A path |
+//! | Accepting an incomplete result | `--allow-incomplete` | |
 //!
 //! Scripts depend on superseded spellings such as `--days 90`, so these stay as hidden aliases. For
 //! their sake, a duration without a unit is read in the unit that the option used to have.
 
+use crate::exit;
 use crate::prompt::Output;
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use domain::Timestamp;
 use search::TimeRange;
 use std::ops::RangeInclusive;
+use std::process::ExitCode;
+
+/// The option of every command whose result can be incomplete.
+#[derive(Args, Clone, Copy)]
+pub struct IncompleteArgs {
+    /// Exit with 0 instead of 5 if the result is incomplete
+    #[arg(long)]
+    allow_incomplete: bool,
+}
+
+impl IncompleteArgs {
+    /// Returns the exit code of a command that did not fail. The caller has said what is missing.
+    pub fn exit_code(self, is_complete: bool) -> ExitCode {
+        if is_complete || self.allow_incomplete {
+            return ExitCode::SUCCESS;
+        }
+        eprintln!("watchfire: the result is incomplete; --allow-incomplete accepts that");
+        exit::INCOMPLETE.into()
+    }
+}
 
 /// The output format of a command that also accepts the superseded `--json`.
 #[derive(Args, Clone)]
