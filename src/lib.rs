@@ -382,7 +382,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Access(command) => block_on(access::run(&command))?,
         Command::Tenants(command) => block_on(commands::tenants::run(&command))?,
         Command::Ca(command) => ca::run(&command)?,
-        Command::Backup(command) => backup::run(&command)?,
+        Command::Backup(command) => return backup::run(&command),
         Command::Completions { shell } => {
             clap_complete::generate(shell, &mut Cli::command(), "watchfire", &mut stdout());
         }

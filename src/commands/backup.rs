@@ -1,12 +1,16 @@
-//! `watchfire backup`: backs up and restores the data directory of a node.
+//! `watchfire backup`: backs up and restores the data directory and the archive of a node.
 
+use crate::options::IncompleteArgs;
 use crate::prompt::{OutputArgs, emit};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use formatting::plural;
-use node_config::adapters::backup::{self, BackupManifest};
+use indicatif::ProgressBar;
+use node_config::adapters::backup::{self, ArchivedRecords, BackupManifest, Outcome};
 use serde_json::json;
 use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::time::Duration;
 
 const AFTER_HELP: &str = "\
 A cluster replicates its state, so a node that loses its disk can simply rejoin. Backups protect
@@ -23,13 +27,16 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub enum BackupCommand {
-    /// Copy the state of a node to a new directory
+    /// Copy the state and the archive of a node to a new directory, and verify the copy
     Create {
         #[command(flatten)]
         node: NodeArgs,
         /// Directory to create for the backup
         #[arg(long = "out", alias = "to", value_name = "DIR")]
         to: PathBuf,
+        /// Leave out the archived log records; after a restore, searches name them as missing
+        #[arg(long)]
+        without_archive: bool,
     },
     /// Verify a backup and restore it as a node's state
     Restore {
@@ -48,27 +55,56 @@ pub struct NodeArgs {
     config: PathBuf,
     #[command(flatten)]
     printed: OutputArgs,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
-pub fn run(command: &BackupCommand) -> Result<()> {
+pub fn run(command: &BackupCommand) -> Result<ExitCode> {
     match command {
-        BackupCommand::Create { node, to } => {
-            let manifest = backup::create(&node.config, to)?;
-            report(&node.printed, manifest, "saved to", to)
+        BackupCommand::Create { node, to, without_archive } => {
+            let records = if *without_archive {
+                ArchivedRecords::Excluded
+            } else {
+                ArchivedRecords::Included
+            };
+            let outcome = with_spinner("backing up", || backup::create(&node.config, to, records))?;
+            report(node, outcome, "saved to", to)
         }
         BackupCommand::Restore { node, from } => {
-            let manifest = backup::restore(&node.config, from)?;
-            report(&node.printed, manifest, "restored from", from)
+            let outcome = with_spinner("restoring", || backup::restore(&node.config, from))?;
+            report(node, outcome, "restored from", from)
         }
     }
 }
 
-fn report(printed: &OutputArgs, manifest: BackupManifest, verb: &str, path: &Path) -> Result<()> {
-    let BackupManifest { cluster, node, files, .. } = manifest;
+/// Shows on a terminal that `work` goes on, since an archive may take hours to copy.
+fn with_spinner<T>(activity: &'static str, work: impl FnOnce() -> T) -> T {
+    let spinner = ProgressBar::new_spinner().with_message(activity);
+    if !spinner.is_hidden() {
+        spinner.enable_steady_tick(Duration::from_millis(200));
+    }
+    let result = work();
+    spinner.finish_and_clear();
+    result
+}
+
+fn report(arguments: &NodeArgs, outcome: Outcome, verb: &str, path: &Path) -> Result<ExitCode> {
+    let BackupManifest { cluster, node, files, .. } = outcome.manifest;
+    let problems: Vec<String> = outcome.shortfalls.iter().map(ToString::to_string).collect();
     let path = path.display().to_string();
-    let value = json!({ "node": node, "cluster": cluster, "files": files.len(), "backup": path });
-    emit(printed.output, &value, || {
+
+    let value = json!({
+        "node": node, "cluster": cluster, "files": files.len(), "backup": path,
+        "problems": problems,
+    });
+    emit(arguments.printed.output, &value, || {
         let count = plural(files.len() as u64, "file", "files");
-        format!("{node} of cluster {cluster}: {count} {verb} {path}")
-    })
+        let verified = if problems.is_empty() { " and verified" } else { "" };
+        format!("{node} of cluster {cluster}: {count} {verb} {path}{verified}")
+    })?;
+
+    for problem in &problems {
+        eprintln!("watchfire: {problem}");
+    }
+    Ok(arguments.incomplete.exit_code(problems.is_empty()))
 }

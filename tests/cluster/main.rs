@@ -15,6 +15,7 @@ mod api_calls;
 mod approvals;
 mod archive;
 mod assets;
+mod backups;
 mod bucket_listing;
 mod budgets;
 mod bundle;

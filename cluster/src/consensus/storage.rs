@@ -42,6 +42,10 @@ use std::sync::Arc;
 use store::journal::Journal;
 use tokio::sync::mpsc;
 
+const LOG_FILE: &str = "raft.redb";
+const JOURNAL_FILE: &str = "raft.journal";
+const STATE_FILE: &str = "state.redb";
+
 /// The callback that stops the process on a disk failure. Failed writes are never retried, because
 /// the disk's contents are unknown after a failed fsync.
 #[derive(Clone)]
@@ -134,23 +138,31 @@ fn journal_area_bytes() -> u64 {
     if platform::is_simulated() { SIM_JOURNAL_AREA_BYTES } else { JOURNAL_AREA_BYTES }
 }
 
-impl ConsensusStorage {
-    /// Opens or creates the files in `dir`, with one writer thread per database.
-    pub fn open(dir: &Path, fatal: FatalHandler) -> store::Result<Self> {
+/// The open files of the storage, before they are loaded.
+struct Files {
+    log: log_disk::LogDisk,
+    journal: Journal,
+    state: state_disk::StateDisk,
+    closed: mpsc::Receiver<()>,
+}
+
+impl Files {
+    /// Opens or creates the files in `dir`, and checks that they belong together.
+    fn open(dir: &Path) -> store::Result<Self> {
         // Each database holds a clone of `alive`, by which shutdown sees that the files are closed.
         let (alive, closed) = mpsc::channel(1);
-        let log = log_disk::LogDisk::open(&dir.join("raft.redb"), alive.clone())?;
+        let log = log_disk::LogDisk::open(&dir.join(LOG_FILE), alive.clone())?;
 
         // The database records how far it has absorbed the journal, as a *generation*. If it has
         // one, a journal has existed and held the latest writes.
-        let journal_path = dir.join("raft.journal");
+        let journal_path = dir.join(JOURNAL_FILE);
         if log.journal_generation()?.is_some() && !journal_path.exists() {
             return Err(store::Error::Corrupt {
                 detail: format!("{} is missing", journal_path.display()),
             });
         }
         let journal = Journal::open(&journal_path, journal_area_bytes())?;
-        let state = state_disk::StateDisk::open(&dir.join("state.redb"), alive)?;
+        let state = state_disk::StateDisk::open(&dir.join(STATE_FILE), alive)?;
 
         // All state passes through the journal and stays until it is overwritten, so a used node's
         // journal is never blank.
@@ -162,6 +174,27 @@ impl ConsensusStorage {
                 detail: format!("{} is empty", journal_path.display()),
             });
         }
+
+        Ok(Self { log, journal, state, closed })
+    }
+}
+
+impl ConsensusStorage {
+    /// The names of the storage's files.
+    pub const FILES: [&str; 3] = [LOG_FILE, JOURNAL_FILE, STATE_FILE];
+
+    /// Loads the files in `dir` as [`Self::open`] does, which changes them, and closes them again.
+    pub fn verify(dir: &Path) -> store::Result<()> {
+        let Files { log, mut journal, state, .. } = Files::open(dir)?;
+        log_store::flush_journal(&mut journal, &log)?;
+
+        // Only a write can fail fatally, and none follows.
+        StateMachine::load(worker::Worker::inline(state), None, FatalHandler::new(|_| ())).map(drop)
+    }
+
+    /// Opens or creates the files in `dir`, with one writer thread per database.
+    pub fn open(dir: &Path, fatal: FatalHandler) -> store::Result<Self> {
+        let Files { log, journal, state, closed } = Files::open(dir)?;
 
         if platform::is_simulated() {
             let mode = WriterMode::Task { latency: SimulatedLatency::OfPlatform };

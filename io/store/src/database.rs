@@ -20,7 +20,7 @@ use vault::{Copier, KeyVersion, OpenFile, Vault};
 pub use crate::migrate::{MigrationStep, Schema, raise_schema};
 pub use crate::snapshot::Snapshot;
 
-/// The cache of a database while it is written as a backup.
+/// The cache of a database while it is written or verified as a backup.
 const COPY_CACHE_BYTES: usize = 16 << 20;
 
 /// A database file locked by this process. Readers run concurrently with the single writer.
@@ -75,6 +75,12 @@ fn builder(cache: usize) -> redb::Builder {
     builder
 }
 
+/// Checks every page of a closed database, whatever its schema. Its records stay as they are.
+pub fn verify(path: &Path) -> Result<()> {
+    let instance = Instance::open_existing(path, &Vault::at(path), COPY_CACHE_BYTES)?;
+    Ok(instance.db.close()?)
+}
+
 impl Database {
     /// Opens the file at `path`, creating it and its directory if needed. `cache` is in bytes.
     /// Returns [`Error::InUse`] if another process has it open, [`Error::Corrupt`] if a page or
@@ -99,18 +105,7 @@ impl Database {
             })?;
         }
 
-        let file = SealedBackend::open(path, &vault.policy(), DATABASE)?;
-        // Creation is atomic, so an empty file has lost its data. redb would silently initialize
-        // it.
-        if file.len().map_err(|error| Error::files(path)(error.into()))? == 0 {
-            return Err(Error::Corrupt { detail: format!("{} is empty", path.display()) });
-        }
-        // redb's error lacks the path.
-        let instance = Instance::open(file, cache).map_err(|error| match error {
-            Error::InUse { holder, .. } => Error::InUse { path: path.to_owned(), holder },
-            other => other,
-        })?;
-
+        let instance = Instance::open_existing(path, &vault, cache)?;
         let database = Self::new(instance, schema, newest, vault, Some(location))?;
         database.0.vault.register(Arc::<Shared>::downgrade(&database.0));
         Ok(database)
@@ -228,6 +223,21 @@ impl Instance {
         Ok(Self { version: file.version(), db: builder(cache).create_with_backend(file)? })
     }
 
+    fn open_existing(path: &Path, vault: &Vault, cache: usize) -> Result<Self> {
+        let file = SealedBackend::open(path, &vault.policy(), DATABASE)?;
+        // Creation is atomic, so an empty file has lost its data. redb would silently initialize
+        // it.
+        if file.len().map_err(|error| Error::files(path)(error.into()))? == 0 {
+            return Err(Error::Corrupt { detail: format!("{} is empty", path.display()) });
+        }
+
+        // redb's error lacks the path.
+        Self::open(file, cache).map_err(|error| match error {
+            Error::InUse { holder, .. } => Error::InUse { path: path.to_owned(), holder },
+            other => other,
+        })
+    }
+
     fn create(
         path: &Path,
         vault: &Vault,
@@ -290,7 +300,7 @@ impl OpenFile for Shared {
         self.replace_file().map_err(std::io::Error::other)
     }
 
-    fn freeze(&self, meanwhile: &mut dyn FnMut()) -> std::io::Result<Option<Copier>> {
+    fn freeze(&self, meanwhile: &mut dyn FnMut()) -> std::io::Result<Copier> {
         let _writer = lock(&self.writer);
         meanwhile();
         let instance = self.writable().map_err(std::io::Error::other)?;
@@ -305,7 +315,7 @@ impl OpenFile for Shared {
                 Instance::create(path, &vault, COPY_CACHE_BYTES, |to| schema.copy(&frozen, to))?;
             Ok(new.db.close()?)
         };
-        Ok(Some(Box::new(move |path| copy(path).map_err(std::io::Error::other))))
+        Ok(Box::new(move |path| copy(path).map_err(std::io::Error::other)))
     }
 }
 

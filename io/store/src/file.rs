@@ -10,6 +10,8 @@ use std::path::{Path, PathBuf};
 /// Only the owner may read the state, because examples contain raw log lines.
 const DIR_MODE: u32 = 0o700;
 
+const LOCK_SUFFIX: &str = ".lock";
+
 /// The maximum number of bytes read from a lock file to identify its holder.
 const MAX_HOLDER_BYTES: u64 = 32;
 
@@ -36,7 +38,7 @@ impl FileLock {
     /// Locks `path` through a sibling `.lock` file. Returns [`Error::InUse`] with the holder if the
     /// path is locked, and [`Error::Files`] on I/O errors.
     pub fn acquire(path: &Path) -> Result<Self> {
-        let lock_path = with_suffix(path, ".lock");
+        let lock_path = with_suffix(path, LOCK_SUFFIX);
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
         let mut file = options.open(&lock_path).map_err(Error::files(&lock_path))?;
@@ -56,6 +58,17 @@ impl FileLock {
         // The PID only identifies the holder in error messages. The lock itself provides exclusion.
         write_pid(&mut file).map_err(Error::files(&lock_path))?;
         Ok(Self(Some(guard)))
+    }
+
+    /// Like [`Self::acquire`], but creates no lock file, which the owner of `path` might be unable
+    /// to open. Without one, no process has the path locked.
+    pub fn acquire_existing(path: &Path) -> Result<Self> {
+        let has_lock_file = with_suffix(path, LOCK_SUFFIX).try_exists();
+        if has_lock_file.map_err(Error::files(path))? {
+            Self::acquire(path)
+        } else {
+            Ok(Self(None))
+        }
     }
 }
 

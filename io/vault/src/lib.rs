@@ -118,11 +118,8 @@ pub trait OpenFile: Send + Sync {
     fn rewrite(&self) -> io::Result<()>;
 
     /// Calls `meanwhile` while no write is under way, and returns a copier of the content at that
-    /// time. A file that can be copied while it is written has none.
-    fn freeze(&self, meanwhile: &mut dyn FnMut()) -> io::Result<Option<Copier>> {
-        meanwhile();
-        Ok(None)
-    }
+    /// time.
+    fn freeze(&self, meanwhile: &mut dyn FnMut()) -> io::Result<Copier>;
 }
 
 /// The current policy of a node's directories.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
 /// The subdirectory that holds the data of the tenants.
-const TENANTS_DIR: &str = "tenants";
+pub(crate) const TENANTS_DIR: &str = "tenants";
 
 /// One shard per core, as for the default tenant, would multiply into thousands of idle threads.
 const DEFAULT_SHARDS: usize = 1;

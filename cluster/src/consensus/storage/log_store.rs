@@ -142,7 +142,7 @@ struct ReadBounds {
 }
 
 /// Moves the journal's remaining contents to the database, so that both its areas are free.
-fn flush_journal(journal: &mut Journal, disk: &LogDisk) -> store::Result<()> {
+pub(super) fn flush_journal(journal: &mut Journal, disk: &LogDisk) -> store::Result<()> {
     let first_unflushed = disk.journal_generation()?.unwrap_or_default();
     let mut writes = Vec::new();
     for bytes in journal.replay(first_unflushed)? {

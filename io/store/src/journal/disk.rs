@@ -12,7 +12,7 @@ use redb::StorageBackend;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
-use vault::{KeyVersion, OpenFile, Vault};
+use vault::{Copier, KeyVersion, OpenFile, Vault};
 
 #[derive(Debug)]
 pub(super) struct JournalFile(Arc<Shared>);
@@ -77,15 +77,9 @@ impl OpenFile for Shared {
     /// Copies the content to a temporary file under the current key, and moves that into place.
     fn rewrite(&self) -> io::Result<()> {
         let mut slot = lock(&self.file);
-        let old = slot.as_ref().ok_or_else(failed_earlier)?;
-        let mut content = vec![0; old.len()? as usize];
-        old.read(0, &mut content)?;
+        let content = read_all(slot.as_ref())?;
 
-        let copy = |path: &Path| {
-            let new = SealedBackend::create(path, &self.vault.policy(), JOURNAL)?;
-            new.write(0, &content).map_err(|error| Error::files(path)(error.into()))?;
-            Ok(new)
-        };
+        let copy = |path: &Path| create(path, &self.vault, &content);
         let new = file::prepare(&self.path, copy).map_err(io::Error::other)?;
 
         // If the installation fails, neither file may be used.
@@ -94,4 +88,28 @@ impl OpenFile for Shared {
         *slot = Some(new);
         Ok(())
     }
+
+    /// The journal's areas are reused, so a later copy might not continue the frozen database.
+    fn freeze(&self, meanwhile: &mut dyn FnMut()) -> io::Result<Copier> {
+        let slot = lock(&self.file);
+        meanwhile();
+        let content = read_all(slot.as_ref())?;
+
+        let vault = Arc::clone(&self.vault);
+        Ok(Box::new(move |path| create(path, &vault, &content).map(drop).map_err(io::Error::other)))
+    }
+}
+
+fn read_all(file: Option<&SealedBackend>) -> io::Result<Vec<u8>> {
+    let file = file.ok_or_else(failed_earlier)?;
+    let mut content = vec![0; file.len()? as usize];
+    file.read(0, &mut content)?;
+    Ok(content)
+}
+
+/// Writes a journal's content to a new file, under the vault's current key.
+fn create(path: &Path, vault: &Vault, content: &[u8]) -> Result<SealedBackend> {
+    let file = SealedBackend::create(path, &vault.policy(), JOURNAL)?;
+    file.write(0, content).map_err(|error| Error::files(path)(error.into()))?;
+    Ok(file)
 }

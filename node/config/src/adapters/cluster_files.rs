@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::SystemTime;
 
-const IDENTITY_FILE: &str = "node.json";
+pub(super) const IDENTITY_FILE: &str = "node.json";
 
 /// The Raft files that must survive as long as the node's identity: its votes and log, and the
 /// state that the log was compacted into.
@@ -123,8 +123,16 @@ pub fn open_or_create_vault(config: &NodeConfig) -> Result<Arc<NodeVault>, Error
     Ok(NodeVault::open(VaultSetup { is_new, ..vault_setup(config) })?)
 }
 
+/// Like [`open_vault`], for the copy of the data directory in a backup.
+pub(super) fn open_vault_of_copy(
+    config: &NodeConfig,
+    copy: &Path,
+) -> Result<Arc<NodeVault>, encryption::Error> {
+    NodeVault::open(VaultSetup { state_dir: copy.to_owned(), ..vault_setup(config) })
+}
+
 /// Tells the vault where the master key and the directories of an existing node are.
-pub(super) fn vault_setup(config: &NodeConfig) -> VaultSetup {
+fn vault_setup(config: &NodeConfig) -> VaultSetup {
     VaultSetup {
         state_dir: config.data.clone(),
         config: config.vault.clone(),

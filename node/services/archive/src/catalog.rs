@@ -33,16 +33,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
-struct FileName {
-    stem: &'static str,
-    extension: &'static str,
+pub(crate) struct FileName {
+    pub stem: &'static str,
+    pub extension: &'static str,
 }
 
 /// The name of the file with the [`History`].
-const HISTORY: FileName = FileName { stem: "gaps", extension: "json" };
+pub(crate) const HISTORY: FileName = FileName { stem: "gaps", extension: "json" };
 
 /// The name of the file with the [`Inventory`]. Its extension is the version of its format.
-const INVENTORY: FileName = FileName { stem: "inventory", extension: "v1" };
+pub(crate) const INVENTORY: FileName = FileName { stem: "inventory", extension: "v1" };
 
 /// The unreadable files that warnings and search results name.
 const MAX_NAMED_UNREADABLE: usize = 3;

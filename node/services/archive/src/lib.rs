@@ -13,6 +13,7 @@
 //! The query language and the results are in `search`. Start with [`Archive`] and `intake`.
 
 mod adapters;
+pub mod backup;
 mod catalog;
 pub mod client;
 mod config;

@@ -40,7 +40,7 @@ pub struct VaultSetup {
     pub config: VaultConfig,
     pub default_key_file: PathBuf,
     pub data: PathBuf,
-    /// The directory with the recorded state: `data`, or a backup that is about to replace it.
+    /// The directory with the recorded state: `data`, or its copy in a backup.
     pub state_dir: PathBuf,
     pub archive: PathBuf,
     /// Whether the archive's actors run, which replace its journals themselves.
@@ -91,9 +91,10 @@ impl NodeVault {
         let least = if is_explicit || setup.is_new { Scope::Secrets } else { Scope::Nothing };
         let scope = state.scope.max(setup.config.seal.unwrap_or(least));
 
+        let dirs = [&setup.data, &setup.state_dir, &setup.archive].map(PathBuf::clone);
         let this = Self {
             source: KeySource::new(&setup.config, &setup.default_key_file, &setup.data),
-            vault: Vault::mount(&[setup.data.clone(), setup.archive.clone()], Policy::default()),
+            vault: Vault::mount(&dirs, Policy::default()),
             state: Mutex::new(State { scope, ..state.clone() }),
             pending: AtomicUsize::new(0),
             purged: Mutex::default(),

@@ -9,7 +9,7 @@ use host::usage::DiskSpace;
 use parquet::file::reader::{ChunkReader, Length};
 use std::fs;
 use std::io::{self, ErrorKind};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 pub(crate) const JOURNAL: &str = "journal";
@@ -64,7 +64,7 @@ impl Directory {
     }
 
     pub fn open(&self, id: &str) -> io::Result<SegmentFile> {
-        Ok(SegmentFile { reader: Arc::new(Reader::open(&self.path(id, SEGMENT))?), offset: 0 })
+        SegmentFile::at(&self.path(id, SEGMENT))
     }
 
     pub fn read(&self, id: &str, extension: &str) -> io::Result<Vec<u8>> {
@@ -106,6 +106,12 @@ impl Directory {
 pub(crate) struct SegmentFile {
     pub reader: Arc<Reader>,
     offset: u64,
+}
+
+impl SegmentFile {
+    pub fn at(path: &Path) -> io::Result<Self> {
+        Ok(Self { reader: Arc::new(Reader::open(path)?), offset: 0 })
+    }
 }
 
 impl io::Read for SegmentFile {

@@ -57,6 +57,6 @@ fn freeze_all(open: &[Arc<dyn OpenFile>]) -> io::Result<Vec<(PathBuf, Copier)>> 
     let own = first.freeze(&mut || others = freeze_all(rest))?;
 
     let mut copiers = others?;
-    copiers.extend(own.map(|copier| (first.path().to_owned(), copier)));
+    copiers.push((first.path().to_owned(), own));
     Ok(copiers)
 }
