@@ -24,7 +24,7 @@ const USERS_TIMEOUT: Duration = Duration::from_secs(8);
 
 const AFTER_HELP: &str = "\
 A finding records one kind of attack by or on one entity in one hour. Findings are replicated to all
-nodes, so any node can respond, even during a partition. Closed findings are deleted 30 days after
+nodes, so any node can respond, even during a partition. Closed findings are deleted 400 days after
 their last change (`findings_days` under `[retention]` in node.toml); `cluster status --output json`
 counts them.
 

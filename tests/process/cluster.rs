@@ -42,7 +42,7 @@ fn setup_errors_are_actionable() {
     works(&["config", "template", "3-region", "--out", "etc", "--cluster", "test"]);
     fails(&["config", "template", "3-region", "--out", "etc"], "already exists");
     let effective = json(&["config", "print", "etc/us-1.toml"]);
-    assert_eq!(effective["threats"]["retention_days"], 30, "with defaults: {effective}");
+    assert_eq!(effective["threats"]["retention_days"], 400, "with defaults: {effective}");
     // Put the certificates next to the configurations and use a local address with no seeds.
     for file in ["ca.pem", "eu-1.pem", "eu-1.key"] {
         std::fs::copy(dir.join("ca").join(file), dir.join("etc").join(file)).unwrap();

@@ -1,6 +1,7 @@
 //! Replication limits. Those of links and sync sessions are in [`coordination::gossip`].
 
 use coordination::gossip::SyncInterval;
+use coordination::retention::DEFAULT_INCIDENT_DAYS;
 use std::time::Duration;
 
 /// The interval between pushes. Peers learn of a finding within 100 ms plus the network delay, and
@@ -38,9 +39,8 @@ pub const MAX_QUEUED_JOBS: usize = 1_024;
 /// The redb page cache. Commits write pages that were read recently.
 pub const CACHE_BYTES: usize = 64 << 20;
 
-/// The default retention of closed findings. A node that is away for less resurrects nothing, and
-/// analysts review closed findings for about this long.
-pub const RETENTION: Duration = Duration::from_secs(30 * 24 * 3_600);
+/// The default retention of closed findings. A node that is away for less resurrects nothing.
+pub const RETENTION: Duration = Duration::from_hours(24 * DEFAULT_INCIDENT_DAYS as u64);
 
 /// Minimum interval between garbage collection checks, each of which scans all records.
 pub const MIN_GC_INTERVAL: Duration = Duration::from_millis(200);

@@ -7,6 +7,9 @@ use serde::{Deserialize, Serialize};
 /// Ten years, as auditors require.
 pub const MAX_DAYS: u32 = 3_660;
 
+/// The default period of closed findings and of background. It covers the report of a whole year.
+pub const DEFAULT_INCIDENT_DAYS: u32 = 400;
+
 /// The keys of a node's `[retention]` section. A period that is `None` is left to the node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]

@@ -10,10 +10,10 @@ mod tenants;
 use self::api::ApiConfig;
 use self::tenants::TenantConfig;
 use cluster::consensus::TimingProfile;
-use cluster::replication::limits::RETENTION;
 use cluster::transport::Identity;
 use coordination::control_log::tenants::check_tenant_name;
 use coordination::features::FeatureLevel;
+use coordination::retention::{DEFAULT_INCIDENT_DAYS, MAX_DAYS};
 use domain::MemoryBudget;
 use entities::IncidentBudget;
 use host::http::ProxyConfig;
@@ -32,8 +32,10 @@ const MAX_WAN_MS: u64 = 1_000;
 
 const SECS_PER_DAY: u64 = 24 * 3_600;
 
-/// The longest retention of closed findings, in days: ten years, as auditors require.
-const MAX_RETENTION_DAYS: u32 = 3_660;
+/// A line that Watchfire itself has written into many configurations. No operator chose its period,
+/// so the default applies instead.
+const GENERATED_RETENTION: &str =
+    "retention_days = 30  # for closed findings; the same on all nodes";
 
 /// The configuration of a node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -202,18 +204,12 @@ impl Default for DetectionConfig {
 }
 
 /// The `[threats]` section, which configures the replicated findings.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct FindingsConfig {
-    /// The days for which closed findings are retained, 1 to 3,660. Defaults to 30. The leader's
-    /// value applies.
-    pub retention_days: u32,
-}
-
-impl Default for FindingsConfig {
-    fn default() -> Self {
-        Self { retention_days: (RETENTION.as_secs() / SECS_PER_DAY) as u32 }
-    }
+    /// The days for which closed findings are retained, 1 to 3,660, unless
+    /// `retention.findings_days` is set. Defaults to 400. The leader's value applies.
+    pub retention_days: Option<u32>,
 }
 
 /// The `[sources]` section.
@@ -314,6 +310,9 @@ impl NodeConfig {
 
     pub fn parse(text: &str) -> Result<Self, Error> {
         let mut config: Self = toml::from_str(text)?;
+        if text.lines().any(|line| line == GENERATED_RETENTION) {
+            config.findings.retention_days.take_if(|days| *days == 30);
+        }
         config.retention.check().map_err(|reason| invalid("retention", reason))?;
         config.merge_retention();
 
@@ -424,9 +423,10 @@ impl NodeConfig {
             return Err(invalid("sources.min_silence_secs", "use at least 1 second"));
         }
 
-        let days = self.findings.retention_days;
-        if !(1..=MAX_RETENTION_DAYS).contains(&days) {
-            let reason = format!("{days} days is not between 1 and {MAX_RETENTION_DAYS}");
+        if let Some(days) = self.findings.retention_days
+            && !(1..=MAX_DAYS).contains(&days)
+        {
+            let reason = format!("{days} days is not between 1 and {MAX_DAYS}");
             return Err(invalid("threats.retention_days", reason));
         }
         Ok(())
@@ -436,7 +436,10 @@ impl NodeConfig {
     /// the same periods. A value in `[retention]` wins.
     fn merge_retention(&mut self) {
         let Self { retention, findings, archive, .. } = self;
-        findings.retention_days = *retention.findings_days.get_or_insert(findings.retention_days);
+        // By default, a closed break-in is kept at least as long as background.
+        let default = retention.background_days.max(Some(DEFAULT_INCIDENT_DAYS));
+        retention.findings_days = retention.findings_days.or(findings.retention_days).or(default);
+        findings.retention_days = retention.findings_days;
         archive.retention_days = *retention.archive_days.get_or_insert(archive.retention_days);
     }
 
@@ -449,7 +452,8 @@ impl NodeConfig {
     }
 
     pub fn retention(&self) -> Duration {
-        Duration::from_secs(u64::from(self.findings.retention_days) * SECS_PER_DAY)
+        let days = self.findings.retention_days.unwrap_or(DEFAULT_INCIDENT_DAYS);
+        Duration::from_secs(u64::from(days) * SECS_PER_DAY)
     }
 
     /// Returns the simulated one-way latency to other regions.
@@ -527,7 +531,6 @@ impl NodeConfigTemplate {
             None => "# advertise = \"HOST:PORT\"  # address for peers, if not `listen`".into(),
             Some(address) => format!("advertise = {address:?}  # address for peers"),
         };
-        let days = FindingsConfig::default().retention_days;
 
         format!(
             "# A node of a Watchfire cluster: `watchfire node --config THIS_FILE`\n\
@@ -554,10 +557,8 @@ impl NodeConfigTemplate {
              # indicators = [\"feed.csv\"]  # malicious addresses, domains, URLs and files\n\
              # output = \"findings.jsonl\"  # findings as OCSF, one per line\n\
              \n\
-             [threats]\n\
-             retention_days = {days}  # for closed findings; the same on all nodes\n\
-             \n\
              # [retention]  # all kinds of data; see docs/operations/privacy.md\n\
+             # findings_days = {DEFAULT_INCIDENT_DAYS}\n\
              # archive_days = 30\n\
              \n\
              # [vault]  # encryption at rest; see docs/operations/encryption.md\n\
@@ -612,7 +613,21 @@ pub(crate) mod tests {
         assert_eq!(config.profile(), Some(TimingProfile::WAN_80));
         assert_eq!(config.one_way_delay(), Duration::from_millis(40));
         assert_eq!(config.seeds, ["127.0.0.1:7802"]);
-        assert_eq!(config.retention(), RETENTION);
+        assert_eq!(config.retention(), cluster::replication::limits::RETENTION);
+    }
+
+    #[test]
+    fn closed_findings_outlive_background_unless_an_operator_chose_otherwise() {
+        let days = |settings: &str| {
+            let config = NodeConfig::parse(&(template("eu", "eu-1").text() + settings)).unwrap();
+            config.retention().as_secs() / SECS_PER_DAY
+        };
+
+        assert_eq!(days("[retention]\nbackground_days = 800"), 800);
+        assert_eq!(days("[retention]\nbackground_days = 7"), 400);
+        assert_eq!(days("[retention]\nfindings_days = 30"), 30);
+        assert_eq!(days("[threats]\nretention_days = 30"), 30);
+        assert_eq!(days(&format!("[threats]\n{GENERATED_RETENTION}")), 400);
     }
 
     #[test]
@@ -632,7 +647,7 @@ pub(crate) mod tests {
             ("# memory_mb = 2048", "memory_mb = 64", "memory_mb: 64 is below the minimum of 320"),
             ("wan_ms = 80", "wan_ms = 9000", "exceeds the maximum of 1000"),
             ("cluster = \"demo\"\n", "", "missing field `cluster`"),
-            ("days = 30", "days = 0", "threats.retention_days: 0 days"),
+            ("[detection]", "[threats]\nretention_days = 0\n[detection]", "retention_days: 0 days"),
         ] {
             assert!(good.contains(from), "{from}");
             let error = NodeConfig::parse(&good.replace(from, to)).unwrap_err().to_string();

@@ -1,13 +1,10 @@
 //! The retention of each kind of data.
 
-use coordination::retention::{MAX_DAYS, Retention};
+use coordination::retention::{DEFAULT_INCIDENT_DAYS, MAX_DAYS, Retention};
 use learning::recent::RETAINED_DAYS;
 use serde::{Deserialize, Serialize};
 
-const DEFAULT_DAYS: u32 = 30;
-
-/// More than a year, so that the upgrade that introduces settling deletes nothing.
-const DEFAULT_BACKGROUND_DAYS: u32 = 400;
+const DEFAULT_ARCHIVE_DAYS: u32 = 30;
 
 /// The `[retention]` section. Use the same values, from 1 to 3,660 days, on all nodes. A legal hold
 /// suspends them all.
@@ -15,7 +12,7 @@ const DEFAULT_BACKGROUND_DAYS: u32 = 400;
 #[serde(deny_unknown_fields, default)]
 pub struct RetentionConfig {
     /// The days after closing for findings, with their events, incidents and comments. Defaults to
-    /// `threats.retention_days`, which is 30.
+    /// `threats.retention_days`, or else to 400 or `background_days`, whichever is longer.
     pub findings_days: Option<u32>,
     /// The days after arrival for archived records. Defaults to `archive.retention_days`, which is
     /// 30.
@@ -87,7 +84,7 @@ impl RetentionConfig {
     }
 
     pub(crate) fn background_days(self) -> Option<u32> {
-        self.background_days.or(Some(DEFAULT_BACKGROUND_DAYS))
+        self.background_days.or(Some(DEFAULT_INCIDENT_DAYS))
     }
 
     pub(crate) fn audit_days(self) -> Option<u32> {
@@ -97,8 +94,8 @@ impl RetentionConfig {
     /// Describes for operators how long each kind of data is kept. The last argument of each rule
     /// says whether an erasure covers it.
     pub(crate) fn table(&self) -> Vec<RetentionRule> {
-        let findings = self.findings_days.or(Some(DEFAULT_DAYS));
-        let archive = self.archive_days.or(Some(DEFAULT_DAYS));
+        let findings = self.findings_days.or(Some(DEFAULT_INCIDENT_DAYS));
+        let archive = self.archive_days.or(Some(DEFAULT_ARCHIVE_DAYS));
         let samples = format!("at most the latest {RETAINED_DAYS} days with events");
 
         vec![
