@@ -123,6 +123,9 @@ pub struct AddArgs {
     /// Most findings in one message, for channels that feed a system [default: depends on the type]
     #[arg(long, value_name = "COUNT", global = true)]
     batch_size: Option<usize>,
+    /// Quote commands, scripts and URLs in messages for people; they may contain passwords
+    #[arg(long, global = true)]
+    quote_commands: bool,
     /// CA certificates in PEM to trust, in addition to the system's
     #[arg(long, value_name = "FILE", global = true)]
     authorities: Option<PathBuf>,
@@ -215,8 +218,9 @@ async fn add(args: &AddArgs) -> Result<()> {
     let tls = TlsOptions { pin: args.pin.clone(), ..tls };
 
     let name = args.name.trim_end();
-    let AddArgs { internal, plain, batch_size, .. } = *args;
-    let config = ChannelSpec { target: channel, filter, internal, plain, tls, batch_size };
+    let AddArgs { internal, plain, batch_size, quote_commands, .. } = *args;
+    let config =
+        ChannelSpec { target: channel, filter, internal, plain, tls, batch_size, quote_commands };
     // No user is named, because the node takes an operator's name from the certificate.
     args.common.open()?.put_channel(name, config, "").await?;
 

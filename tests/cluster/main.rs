@@ -66,6 +66,7 @@ mod policy;
 mod preferences;
 mod pretrained;
 mod priorities;
+mod quoted_commands;
 mod refusals;
 mod regions;
 mod released;

@@ -165,7 +165,7 @@ fn detect_tells_the_story_as_text_json_and_html() {
 fn divided_site_agrees_with_detect_in_the_console_and_in_notices() {
     let cluster = Cluster::start();
     let chat = MockService::recorder();
-    cluster.add(&format!("soc slack http://{}/ --plain", chat.address));
+    cluster.add(&format!("soc slack http://{}/ --plain --quote-commands", chat.address));
     cluster.run("site add lab --parent eu --network 10.0.9.0/24 --home us");
     cluster.settle();
 

@@ -47,7 +47,7 @@ fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
     world.settle_all();
     let status = world.cluster(&["status"]).unwrap();
     assert!(status.contains("1  upgrade required for newer features"), "{status}");
-    assert_eq!(NODE_NAMES.map(|name| world.status()[name]["feature_level"].clone()), [5, 5, 1]);
+    assert_eq!(NODE_NAMES.map(|name| world.status()[name]["feature_level"].clone()), [6, 6, 1]);
 
     world.stop("ap-1");
     expect_refusal(&world, "viewer", "ap-1 is unreachable and its level is unknown");
@@ -93,7 +93,7 @@ fn member_that_cannot_apply_the_log_loses_its_workloads() {
     world.set_level("ap-1", Some(2));
     world.run("ap-1");
     until("ap-1 is refused", || {
-        let refusal = "ap-1 has feature level 2, but the cluster already uses level 5";
+        let refusal = "ap-1 has feature level 2, but the cluster already uses level 6";
         world.output("ap-1").contains(refusal).then_some(())
     });
     until("the leader notices", || {

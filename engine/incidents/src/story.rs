@@ -10,8 +10,9 @@ mod tree;
 
 pub use indicators::Indicators;
 
-use domain::activity::ActivityId;
-use domain::timeline::{Cause, Step};
+use domain::activity::{Action, ActivityId};
+use domain::event::file_name;
+use domain::timeline::{Cause, Parties, Step};
 use domain::{Host, Severity, Timestamp};
 use identity::short_name;
 use std::borrow::Cow;
@@ -36,6 +37,7 @@ pub struct Line<'a> {
     pub notes: Vec<String>,
     /// The host, or else the account.
     pub place: &'a str,
+    step: &'a Step,
 }
 
 impl<'a> Line<'a> {
@@ -44,7 +46,7 @@ impl<'a> Line<'a> {
         let place = if parties.host.is_empty() { &parties.account } else { &parties.host };
         let text = step.command().map_or_else(|| without_place(summary, place), without_shell);
         let cause = Some(cause).filter(|cause| !cause.is_related());
-        Self { time: *time, depth: 0, text: text.into(), cause, notes: Vec::new(), place }
+        Self { time: *time, depth: 0, text: text.into(), cause, notes: Vec::new(), place, step }
     }
 
     /// Returns the line of a match that is in no thread, and so has no heading to name its place.
@@ -52,6 +54,25 @@ impl<'a> Line<'a> {
         let mut line = Self::new(step);
         line.notes.extend((!line.place.is_empty()).then(|| line.place.to_owned()));
         line
+    }
+
+    /// Says what acted and for whom, for readers who must not see secrets. It uses only fields that
+    /// hold a name, because a command, script, URL or message may have a password anywhere.
+    pub fn names_only(&self) -> String {
+        let Parties { account, source, .. } = &self.step.parties;
+        let action = self.step.trace.as_ref().and_then(|trace| match &trace.action {
+            Action::Command { program, .. } => Some(file_name(program).to_owned()),
+            Action::Connection(endpoint) => Some(format!("connected to {endpoint}")),
+            Action::Lookup(name) => Some(format!("looked up {name}")),
+            Action::File(path) => Some(format!("wrote {path}")),
+            Action::Other => None,
+        });
+
+        let is_new = |name: &str| !name.is_empty() && name != self.place;
+        let account = is_new(account).then(|| format!("as {account}"));
+        let source = is_new(source).then(|| format!("from {source}"));
+        let parts = [action, account, source].into_iter().flatten();
+        parts.filter(|part| !part.is_empty()).collect::<Vec<_>>().join(", ")
     }
 
     pub fn severity(&self) -> Severity {
@@ -64,7 +85,7 @@ fn without_shell(command: &str) -> &str {
     let Some((shell, rest)) = command.split_once(" /c ").or(command.split_once(" /C ")) else {
         return command;
     };
-    let name = domain::event::file_name(shell.trim_matches('"')).to_ascii_lowercase();
+    let name = file_name(shell.trim_matches('"')).to_ascii_lowercase();
     if !matches!(name.as_str(), "cmd" | "cmd.exe") {
         return command;
     }

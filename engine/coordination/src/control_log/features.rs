@@ -33,7 +33,7 @@ impl FeatureLevel {
     /// The last release that does not advertise its level.
     pub const LEGACY: Self = Self(2);
     /// This build. Raise it with the first new feature after a release.
-    pub const CURRENT: Self = Self(5);
+    pub const CURRENT: Self = Self(6);
 }
 
 impl fmt::Display for FeatureLevel {
@@ -102,6 +102,7 @@ pub enum Feature {
     SecondFactors,
     LocksEndSessions,
     ReminderEvents,
+    QuotedCommands,
 }
 
 impl Feature {
@@ -161,6 +162,7 @@ impl Feature {
             | Self::LocksEndSessions
             | Self::ReminderEvents
             | Self::Subscriptions => 5,
+            Self::QuotedCommands => 6,
         })
     }
 
@@ -228,6 +230,7 @@ impl fmt::Display for Feature {
             Self::SecondFactors => "second factors",
             Self::LocksEndSessions => "locks that end sessions",
             Self::ReminderEvents => "webhooks that subscribe to reminders",
+            Self::QuotedCommands => "channels that quote commands",
             Self::ManyUsers => "more than 256 users",
         })
     }

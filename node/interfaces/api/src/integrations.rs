@@ -148,7 +148,7 @@ fn parse_webhook(body: &[u8], secret: &str) -> Result<NewChannel, String> {
 
     let WebhookRegistration { filters: filter, internal, plain, tls, batch_size, .. } = request;
     let target = Channel::Webhook(hook);
-    let spec = ChannelSpec { target, filter, internal, plain, tls, batch_size };
+    let spec = ChannelSpec { filter, internal, plain, tls, batch_size, ..ChannelSpec::new(target) };
     Ok(NewChannel { name: request.name, spec })
 }
 
@@ -193,7 +193,7 @@ fn parse_siem(body: &[u8]) -> Result<NewChannel, String> {
     };
 
     let SiemRegistration { filters: filter, internal, plain, tls, batch_size, .. } = request;
-    let spec = ChannelSpec { target, filter, internal, plain, tls, batch_size };
+    let spec = ChannelSpec { filter, internal, plain, tls, batch_size, ..ChannelSpec::new(target) };
     Ok(NewChannel { name: request.name, spec })
 }
 

@@ -12,7 +12,10 @@ use pipeline::adapters::documents::is_private_name;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-const FORMAT: u32 = 2;
+const FORMAT: u32 = 3;
+
+/// The format without `quote_commands`, which every member can read during an upgrade.
+const FORMAT_WITHOUT_QUOTES: u32 = 2;
 
 /// The format of release 0.1.0. It is still written for settings that the release can read.
 const LEGACY_FORMAT: u32 = 1;
@@ -38,6 +41,10 @@ pub struct ChannelSpec {
     /// The most findings in one message, 1 to 1,000. The default depends on the type of channel.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub batch_size: Option<usize>,
+    /// Quote commands, scripts and URLs in the steps of a message for people. They may contain
+    /// passwords.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub quote_commands: bool,
 }
 
 /// The stored configuration of a channel.
@@ -71,6 +78,7 @@ impl ChannelSpec {
             plain: false,
             tls: TlsOptions::default(),
             batch_size: None,
+            quote_commands: false,
         }
     }
 
@@ -90,7 +98,8 @@ impl ChannelSpec {
             Channel::Webhook(webhook) => webhook.required_feature(),
             _ => None,
         };
-        [for_options, for_events, self.filter.required_feature()].into_iter().flatten()
+        let for_quotes = self.quote_commands.then_some(Feature::QuotedCommands);
+        [for_options, for_events, for_quotes, self.filter.required_feature()].into_iter().flatten()
     }
 
     /// Refuses a channel that reaches the node's files or networks, unless its tenant may.
@@ -124,6 +133,10 @@ impl ChannelSpec {
             let reason = "only webhooks, SIEMs, files and consumers can subscribe to incidents; \
                 channels for people receive them already";
             return Err(SettingsError::invalid("incidents", reason));
+        }
+        if self.quote_commands && !self.target.is_human() {
+            let reason = "only the messages of channels for people have steps to quote";
+            return Err(SettingsError::invalid("quote_commands", reason));
         }
         if let Channel::Webhook(webhook) = &self.target {
             webhook.check_events(&self.filter)?;
@@ -166,7 +179,11 @@ impl ChannelConfig {
         }
         spec.check()?;
 
-        let format = if spec.is_legacy() { LEGACY_FORMAT } else { FORMAT };
+        let format = match &spec {
+            spec if spec.quote_commands => FORMAT,
+            spec if spec.is_legacy() => LEGACY_FORMAT,
+            _ => FORMAT_WITHOUT_QUOTES,
+        };
         Ok(Self { format, name: name.into(), added: now.millis(), salt, by: by.into(), spec })
     }
 
@@ -237,7 +254,7 @@ mod tests {
         let debug = format!("{config:?}");
         assert!(!debug.contains("MfKQ") && !debug.contains("path-secret"), "{debug}");
         assert!(ChannelConfig::read("other", &config.text()).is_err());
-        let later = r#"{"format": 3, "all": "is different"}"#;
+        let later = r#"{"format": 4, "all": "is different"}"#;
         assert!(
             ChannelConfig::read("soc", later.as_bytes())
                 .unwrap_err()

@@ -8,6 +8,7 @@
 
 use super::{DeliveryLoop, RoundFailure, RoundResult};
 use crate::channel::Channel;
+use crate::config::ChannelSpec;
 use crate::delivery_state::DeliveryEntry;
 use crate::limits::{GROUPING_INTERVAL, MAX_GROUPED_FINDINGS, PAUSE_FACTOR};
 use crate::message::DeliveryOutcome;
@@ -77,12 +78,14 @@ impl<'a> NotifiedSeverities<'a> {
 }
 
 /// Describes the first step of each of the most severe rules, in order of time.
-fn main_steps(steps: &[Step]) -> Vec<String> {
+fn main_steps(steps: &[Step], spec: &ChannelSpec) -> Vec<String> {
     let describe = |line: &Line<'_>| {
         let title = line.cause.map_or("", |cause| &cause.title);
         let place =
             if line.place.is_empty() { String::new() } else { format!(" ({})", line.place) };
-        let text = format!("{} {title}{place}: {}", formatting::time(line.time), line.text);
+        let details = if spec.quote_commands { line.text.to_string() } else { line.names_only() };
+        let separator = if details.is_empty() { "" } else { ": " };
+        let text = format!("{} {title}{place}{separator}{details}", formatting::time(line.time));
         truncate(&visible(&text), MAX_STEP_CHARS)
     };
     story::main_steps(steps, STEP_FACTS.len()).iter().map(describe).collect()
@@ -189,7 +192,8 @@ impl DeliveryLoop {
         notice.link = self.notifier.link(notice);
         if notice.incident_id().is_some() && notice.reason != NoticeReason::Closed {
             let main = notice.incident.findings.iter().take(MAX_STEP_FINDINGS);
-            notice.steps = main_steps(&incidents.steps(main.copied().collect()).await);
+            let steps = incidents.steps(main.copied().collect()).await;
+            notice.steps = main_steps(&steps, &self.config.spec);
         }
 
         let ticket = Mutex::new(None);
