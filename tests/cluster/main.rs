@@ -31,6 +31,7 @@ mod deploy;
 mod detached;
 mod diagnostics;
 mod divisions;
+mod erased_copies;
 mod evidence;
 mod federation;
 mod field_names;

@@ -37,6 +37,7 @@ pub(super) fn services(
         archive: Arc::clone(archive),
         vault: Arc::clone(&running.vault),
         dir: config.data.clone(),
+        output: config.detection.output.clone(),
     };
     let log = running.member.reader();
     let vault = VaultService::new(Arc::clone(&data.vault), log.clone(), Arc::clone(&data.store));

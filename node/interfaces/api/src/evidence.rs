@@ -17,7 +17,7 @@ use utoipa::{IntoParams, ToSchema};
 const MAX_AGE: Duration = Duration::from_secs(60);
 const MAX_CACHED: usize = 8;
 
-/// Evidence with the time of its collection, by framework and period.
+/// Evidence with the time of its collection, by framework, period and state of the erasures.
 pub(super) type EvidenceCache =
     tokio::sync::Mutex<BTreeMap<String, (Duration, Arc<ControlEvidence>)>>;
 
@@ -70,7 +70,7 @@ impl ApiState {
         from: &str,
         to: &str,
     ) -> Result<Arc<ControlEvidence>, Problem> {
-        let key = format!("{framework:?} {from:?} {to:?}");
+        let key = format!("{framework:?} {from:?} {to:?} {:?}", self.erasure_state());
         // The lock is held during a collection, so concurrent callers wait for its result.
         let mut cache = self.evidence.lock().await;
         cache.retain(|_, (at, _)| self.now() < *at + MAX_AGE);

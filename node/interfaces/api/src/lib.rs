@@ -250,6 +250,13 @@ pub struct ApiStateFields {
     pub engagement: engagement::Engagement,
 }
 
+/// See [`ApiState::erasure_state`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ErasureState {
+    ordered: Option<u64>,
+    applied: Option<u64>,
+}
+
 impl ApiState {
     pub fn new(
         control: ControlLogHandle,
@@ -333,6 +340,16 @@ impl ApiState {
     /// rises, caches of findings must be dropped.
     pub fn erased(&self) -> u64 {
         self.replica.get().and_then(Weak::upgrade).map_or(0, |replica| replica.erased())
+    }
+
+    /// Returns a value that changes when an erasure is ordered, and again when this node has
+    /// applied it. What was cached under another value may hold erased data.
+    pub fn erasure_state(&self) -> ErasureState {
+        let service = self.assessor.get().and_then(Weak::upgrade);
+        ErasureState {
+            ordered: self.control.read(|log| log.privacy().version()).ok(),
+            applied: service.map(|service| service.applied_erasures()),
+        }
     }
 
     pub fn wall(&self) -> Timestamp {
@@ -641,12 +658,17 @@ impl Api {
         });
 
         let mut erased = 0;
+        let mut applied_erasures = 0;
         loop {
             let ApiStateFields { hub, clock, control, .. } = &**self.state;
             // Buffered stream events may still hold the personal data that was erased.
             if erased < self.state.erased() {
                 erased = self.state.erased();
                 hub.clear();
+            }
+            let applied = self.state.erasure_state().applied.unwrap_or_default();
+            if std::mem::replace(&mut applied_erasures, applied) != applied {
+                self.state.idempotency.forget_responses();
             }
             self.publish_refiled();
             hub.tick(clock.now(), clock.wall(), control.staleness());

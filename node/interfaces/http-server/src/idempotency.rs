@@ -85,7 +85,7 @@ impl IdempotencyCache {
                     "the Idempotency-Key was used for a different request; use a new key",
                 )),
                 RequestState::Done => Err(Problem::conflict(
-                    "this request has already succeeded, but its response was too large to keep; \
+                    "this request has already succeeded, but its response is no longer kept; \
                      use a new Idempotency-Key to run it again",
                 )),
                 RequestState::Cached(cached) => Ok(CacheLookup::Completed(cached.replay())),
@@ -101,6 +101,15 @@ impl IdempotencyCache {
             CacheEntry { fingerprint, created_at: now, state: RequestState::Running },
         );
         Ok(CacheLookup::New(Some(cache_key)))
+    }
+
+    /// Drops the responses, which may hold erased data. Their requests still run only once.
+    pub fn forget_responses(&self) {
+        for entry in lock(&self.0).values_mut() {
+            if let RequestState::Cached(_) = entry.state {
+                entry.state = RequestState::Done;
+            }
+        }
     }
 
     /// Caches a successful response. A failure releases the key so that the request can be retried.

@@ -78,6 +78,10 @@ impl ActionHistory {
         token
     }
 
+    pub fn clear(&self) {
+        lock(&self.0).clear();
+    }
+
     fn find(&self, user: &Text, token: &str) -> Option<CompletedAction> {
         lock(&self.0).iter().find(|action| action.token == token && action.user == *user).cloned()
     }

@@ -16,7 +16,7 @@ pub use settled::MAX_SETTLED;
 
 use crate::Console;
 use admin::{Error, assignee, label_of};
-use api::ApiState;
+use api::{ApiState, ErasureState};
 use cluster::replication::{FindingRank, ReplicatedFinding};
 use coordination::findings::TriageStatus;
 use domain::entity::Entity;
@@ -316,12 +316,15 @@ struct Reload {
     at: Duration,
     /// The value of [`unnotified_changes`] at that time.
     unnotified_changes: u64,
+    erasures: ErasureState,
 }
 
 impl Reload {
     /// Returns whether `next` could find changes of which this load's findings were not notified.
     fn is_outdated_by(self, next: Self) -> bool {
-        next.at - self.at > RELOAD_INTERVAL || self.unnotified_changes != next.unnotified_changes
+        next.at - self.at > RELOAD_INTERVAL
+            || self.unnotified_changes != next.unnotified_changes
+            || self.erasures != next.erasures
     }
 }
 
@@ -480,7 +483,11 @@ impl FindingCache {
             return Ok(Arc::clone(&last.snapshot));
         }
 
-        let reload = Reload { at: now, unnotified_changes: unnotified_changes(api) };
+        let reload = Reload {
+            at: now,
+            unnotified_changes: unnotified_changes(api),
+            erasures: api.erasure_state(),
+        };
         let is_reload_due = last.loaded.is_none_or(|previous| previous.is_outdated_by(reload));
         if is_forced || is_reload_due || last.are_incidents_due(version, now) {
             last.fetch_incidents(api, now).await?;
@@ -495,7 +502,7 @@ impl FindingCache {
             last.version = None;
         }
 
-        if now >= last.next_filings_fetch {
+        if is_reload_due || now >= last.next_filings_fetch {
             last.fetch_filings(api, now).await;
         }
 
@@ -553,6 +560,9 @@ impl FindingCache {
 
 impl Console {
     pub(super) async fn finding_snapshot(&self) -> Result<Arc<FindingSnapshot>, Error> {
+        // Whatever shows a finding, its events or its incident begins with a snapshot.
+        self.forget_erased();
+
         let cache = Arc::clone(&self.findings);
         let api = Arc::clone(&self.api);
         let now = self.now();

@@ -69,8 +69,8 @@ mod widgets;
 
 use crate::widgets::{evidence, forms, graph, map, plot};
 use admin::changes;
-use api::ApiState;
 use api::assets::{cache_control, versioned_url};
+use api::{ApiState, ErasureState};
 use axum::extract::State;
 use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE, COOKIE, HOST, HeaderMap};
 use axum::http::uri::Authority;
@@ -80,13 +80,13 @@ use axum::routing::get;
 use axum::{Extension, Router};
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::{Permission, Resource, Role};
-use domain::Text;
+use domain::{Text, lock};
 use finding_cache::FindingCache;
 use maud::{Html, html};
 use node_config::NodeConfig;
 use std::collections::BTreeMap;
 use std::ops::Deref;
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, Mutex};
 
 /// The console of a node: the state of its API, and the caches that all pages share.
 pub struct Console {
@@ -97,6 +97,8 @@ pub struct Console {
     incidents: incident::IncidentCache,
     live: live::LivePages,
     history: actions::ActionHistory,
+    /// The state of the erasures under which the caches were filled.
+    erasures: Mutex<ErasureState>,
     /// The addresses for logs; set only on a cluster node.
     listeners: Option<onboarding::Listeners>,
 }
@@ -112,7 +114,19 @@ impl Console {
             incidents: Default::default(),
             live: Default::default(),
             history: Default::default(),
+            erasures: Default::default(),
             listeners: None,
+        }
+    }
+
+    /// Empties the caches that may hold what has been erased since they were filled.
+    fn forget_erased(&self) {
+        let current = self.api.erasure_state();
+        let mut known = lock(&self.erasures);
+        if std::mem::replace(&mut *known, current) != current {
+            self.findings.invalidate();
+            self.incidents.clear();
+            self.history.clear();
         }
     }
 

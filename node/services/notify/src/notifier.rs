@@ -130,6 +130,11 @@ impl Notifier {
         self.store.edit_log(edit)
     }
 
+    /// Lists the files of the channels of the type `file`, including removed ones. It blocks.
+    pub fn output_files(&self) -> Result<Vec<std::path::PathBuf>, Error> {
+        self.store.findings_paths()
+    }
+
     /// Returns the incidents with their assessment. That only fails when the node is stopping.
     pub(super) async fn assessed(&self) -> Option<Arc<Snapshot>> {
         self.deps.incidents.background_snapshot().await.ok()

@@ -8,7 +8,8 @@
 //! hashes of the name, some of them combined with a *product* such as `aws`. Hashes cannot be
 //! searched for a name, so a subject lists the keys that it may have, up to a fixed number.
 
-use crate::node_data::{NodeData, Result, covers_sample, delivery_time};
+use crate::node_data::{NodeData, Result, covers_sample};
+use crate::times::parse_time;
 use cluster::replication::ReplicatedFinding;
 use domain::{Example, Filing, FindingId, Timestamp};
 use erasure::{Erasures, Subject};
@@ -329,7 +330,7 @@ impl NodeData {
         self.store.view()?.for_each_covered(filter, |record| values.extend(stored_json(record)))?;
         // This only reads the log: returning `true` keeps each entry.
         self.notifier.edit_log(|entry| {
-            if filter.covers([&entry.summary], delivery_time(&entry.at)) {
+            if filter.covers([&entry.summary], parse_time(&entry.at)) {
                 values.push(json!({
                     "kind": "delivery", "time": entry.at, "channel": entry.channel,
                     "summary": entry.summary,

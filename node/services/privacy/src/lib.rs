@@ -5,11 +5,13 @@
 //! on all writes, then sweeps what it has stored, and finally rewrites the files. The crate
 //! `erasure` decides which records they cover. Start with [`PrivacyService`].
 
+mod adapters;
 mod export;
 mod node_data;
 pub mod pseudonyms;
 mod retention;
 mod service;
+mod times;
 
 pub use export::{Preview, subject, subject_within};
 pub use node_data::NodeData;

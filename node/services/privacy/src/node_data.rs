@@ -4,7 +4,9 @@
 //! A *legal hold* forbids deletion. A *sweep* removes covered or expired data that is already
 //! stored. The *delivery log* lists the notifications that were sent.
 
+use crate::adapters::outputs;
 use crate::retention::RetentionConfig;
+use crate::times::parse_time;
 use archive::Archive;
 use audit_log::adapters::log_file::AuditFile;
 use cluster::replication::{self, Replication};
@@ -16,6 +18,7 @@ use learning::recent::SampleRow;
 use model_service::retraining::Retraining;
 use notify::Notifier;
 use platform::task::spawn_blocking;
+use std::path::PathBuf;
 use std::sync::Arc;
 use store::{Commit, Store};
 
@@ -23,6 +26,8 @@ pub(crate) type Result<T> = std::result::Result<T, Box<dyn std::error::Error + S
 
 /// The checkpoint with the digest of the erasures that have left no trace in the databases.
 const PURGED: &str = "privacy/purged";
+/// The same for the files to which the node writes findings.
+const MASKED: &str = "privacy/masked";
 const DATABASES: [&str; 3] =
     ["events.redb", replication::FILE_NAME, incident_service::SETTLED_FILE];
 
@@ -37,7 +42,9 @@ pub struct NodeData {
     pub archive: Arc<Archive>,
     pub vault: Arc<NodeVault>,
     /// The tenant's data directory.
-    pub dir: std::path::PathBuf,
+    pub dir: PathBuf,
+    /// The file `detection.output`.
+    pub output: Option<PathBuf>,
 }
 
 /// Returns whether a training sample names an erased subject, or involves one while its own entity
@@ -46,11 +53,6 @@ pub(crate) fn covers_sample(erasures: &Erasures, row: &SampleRow) -> bool {
     let mut keys = row.parties.iter().chain([&row.entity]);
     let is_party = keys.any(|key| erasures.covers_profile(key.0, row.time));
     erasures.covers([&row.name], row.time) || (is_party && !erasures.is_held(&row.name))
-}
-
-/// Returns the time of a delivery, or the beginning of time if it cannot be read.
-pub(crate) fn delivery_time(text: &str) -> Timestamp {
-    search::TimeRange::parse(Some(text), None, UNDATED).map_or(UNDATED, |range| range.from)
 }
 
 /// Returns the time before which data has outlived a retention of `days`. Without one, that is the
@@ -92,30 +94,48 @@ impl NodeData {
         self.notifier.edit_alerts(redact);
         // Entries of the delivery log are redacted, and all of them are kept.
         self.notifier.edit_log(|entry| {
-            let time = delivery_time(&entry.at);
+            let time = parse_time(&entry.at);
             for text in [&mut entry.summary].into_iter().chain(&mut entry.reason) {
                 redact(text, time);
             }
             true
         })?;
 
-        // Deleted data stays in a database's free pages until it is compacted. That is skipped only
-        // if nothing was deleted and it has been done for these erasures.
-        let changed = changed + self.store.erase()?;
+        // Deleted data stays in a database's free pages until it is compacted.
+        let has_changed = changed + self.store.erase()? > 0;
+        let compact = || Ok(self.vault.compact(&self.dir, &DATABASES)?);
+        self.run_if_due(PURGED, erasures, has_changed, compact)?;
+
+        self.run_if_due(MASKED, erasures, has_changed, || {
+            for path in self.notifier.output_files()?.iter().chain(&self.output) {
+                outputs::mask(path, erasures)?;
+            }
+            Ok(())
+        })
+    }
+
+    /// Runs a costly step, unless nothing was deleted and its `checkpoint` says that it has been
+    /// done for these erasures.
+    fn run_if_due(
+        &self,
+        checkpoint: &str,
+        erasures: &Erasures,
+        has_changed: bool,
+        step: impl FnOnce() -> Result<()>,
+    ) -> Result<()> {
         let digest = erasures.digest().to_le_bytes();
-        if changed == 0
-            && self.store.view()?.checkpoint(PURGED)?.is_some_and(|purged| purged == digest)
-        {
+        let is_done = self.store.view()?.checkpoint(checkpoint)?.is_some_and(|done| done == digest);
+        if is_done && !has_changed {
             return Ok(());
         }
 
         let record = |digest: &[u8]| {
-            let checkpoints = vec![(PURGED.into(), digest.to_vec())];
+            let checkpoints = vec![(checkpoint.into(), digest.to_vec())];
             self.store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })
         };
-        // The checkpoint is cleared first, so that an interrupted compaction is repeated.
+        // The checkpoint is cleared first, so that an interrupted step is repeated.
         record(&[])?;
-        self.vault.compact(&self.dir, &DATABASES)?;
+        step()?;
         record(&digest)?;
         Ok(())
     }
@@ -134,7 +154,7 @@ impl NodeData {
         spawn_blocking(move || {
             if retention.deliveries_days.is_some() {
                 let limit = expiry(retention.deliveries_days, now);
-                notifier.edit_log(|entry| delivery_time(&entry.at) >= limit)?;
+                notifier.edit_log(|entry| parse_time(&entry.at) >= limit)?;
             }
             AuditFile::in_dir(&dir).expire(expiry(retention.audit_days(), now))?;
             store.expire_ledgers(now)?;

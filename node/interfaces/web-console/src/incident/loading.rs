@@ -10,7 +10,9 @@ use admin::Gathered;
 use admin::incident_timeline::AttackSteps;
 use api::ApiState;
 use cluster::replication::ReplicatedFinding;
+use domain::timeline::Step;
 use domain::{Example, FindingId, lock};
+use erasure::Erasures;
 use incident_service::SettledKey;
 use incidents::{HistoryItem, IncidentId};
 use pipeline::explanation::{ExplainOptions, ExplainedVerdict};
@@ -143,6 +145,30 @@ pub struct IncidentCache {
     settled: Cache<(u64, u64), FindingSnapshot, MAX_SETTLED_ENTRIES>,
 }
 
+impl IncidentCache {
+    pub fn clear(&self) {
+        let Self { examples, explanations, steps, histories, settled } = self;
+        lock(&examples.0).clear();
+        lock(&explanations.0).clear();
+        lock(&steps.0).clear();
+        lock(&histories.0).clear();
+        lock(&settled.0).clear();
+    }
+}
+
+/// Returns the texts of a step that may name a person.
+fn texts(step: &Step) -> impl Iterator<Item = &str> {
+    let action = step.trace.iter().flat_map(|trace| trace.texts());
+    step.parties.names().into_iter().chain([&*step.summary, &*step.record]).chain(action)
+}
+
+/// Returns the filter for what other nodes supply. One that lags behind still has erased events,
+/// which the cache would keep long after that node has deleted them.
+fn erasures(api: &ApiState) -> Result<Erasures, admin::Error> {
+    let filter = api.control.read(|log| log.privacy().filter());
+    filter.map_err(|_| admin::Error::Unexpected("the node is shutting down".into()))
+}
+
 impl Console {
     fn shared_api(&self) -> Arc<ApiState> {
         Arc::clone(&self.api)
@@ -188,7 +214,12 @@ impl Console {
             min_interval: EXAMPLES_INTERVAL,
             first_wait: LONG_WAIT,
         };
-        let load = async move { api.findings().examples(id).await };
+        let load = async move {
+            let mut examples = api.findings().examples(id).await?;
+            let erasures = erasures(&api)?;
+            examples.found.retain(|example| !erasures.covers_example(example));
+            Ok(examples)
+        };
         self.incidents.examples.get(id, self.now(), policy, load).await
     }
 
@@ -209,7 +240,12 @@ impl Console {
         };
         let api = self.shared_api();
         let ids: Vec<FindingId> = findings.iter().map(|finding| finding.id).collect();
-        let load = async move { api.findings().attack_steps(&ids).await };
+        let load = async move {
+            let mut attack = api.findings().attack_steps(&ids).await?;
+            let erasures = erasures(&api)?;
+            attack.steps.retain(|step| !erasures.covers(texts(step), step.time));
+            Ok(attack)
+        };
         self.incidents.steps.get(id, self.now(), policy, load).await
     }
 
@@ -227,7 +263,9 @@ impl Console {
         };
         let options = ExplainOptions::default();
         let load = async move {
-            let explained = api.findings().explain(id, &options).await?.found;
+            let mut explained = api.findings().explain(id, &options).await?.found;
+            let erasures = erasures(&api)?;
+            explained.retain(|verdict| !erasures.covers_example(&verdict.example));
             Ok(explained)
         };
         self.incidents.explanations.get(id, self.now(), policy, load).await

@@ -21,6 +21,8 @@ const DIR: &str = "notify";
 /// The extension of a state file, which records what a channel has been sent.
 const EXTENSION: &str = "told";
 
+const FINDINGS_EXTENSION: &str = "findings";
+
 /// The current delivery log. The next constant names the rotated one.
 const LOG: &str = "log.jsonl";
 const ROTATED_LOG: &str = "log.1.jsonl";
@@ -77,7 +79,19 @@ impl DeliveryStore {
 
     /// Returns the file to which a channel of the type `file` delivers.
     pub fn findings_path(&self, channel: &str) -> PathBuf {
-        self.dir.join(format!("{channel}.findings"))
+        self.dir.join(format!("{channel}.{FINDINGS_EXTENSION}"))
+    }
+
+    /// Lists all files to which channels have delivered.
+    pub fn findings_paths(&self) -> Result<Vec<PathBuf>, Error> {
+        let entries = match fs::read_dir(&self.dir).and_then(Iterator::collect::<io::Result<_>>) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
+            listed => listed.map_err(io_error(&self.dir))?,
+        };
+        let paths = entries.iter().map(fs::DirEntry::path);
+        Ok(paths
+            .filter(|path| path.extension().is_some_and(|own| own == FINDINGS_EXTENSION))
+            .collect())
     }
 
     /// Loads this node's state for a channel without locking. A torn last line is ignored.

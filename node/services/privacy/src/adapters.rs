@@ -1,0 +1,3 @@
+//! The parts of this crate that access files.
+
+pub(crate) mod outputs;
