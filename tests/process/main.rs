@@ -57,6 +57,7 @@ mod search_answers;
 mod sign_ins;
 #[cfg(feature = "simulate")]
 mod simulate;
+mod state_modes;
 mod suppression;
 mod terminal_escapes;
 mod timeline;

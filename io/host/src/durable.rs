@@ -4,7 +4,7 @@
 use platform::disk::{self, FileChange};
 use std::fs::{self, File, OpenOptions};
 use std::io;
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
 /// A file that cannot be accessed, or whose content is invalid.
@@ -28,8 +28,13 @@ pub fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
     move |error| Error::Io { path: path.clone(), error }
 }
 
-fn parent(path: &Path) -> &Path {
+pub(crate) fn parent(path: &Path) -> &Path {
     path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// Creates a directory and its parents with mode 0700, because node state contains log lines.
+pub fn create_private_dir(path: &Path) -> Result<(), Error> {
+    fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(io_error(path))
 }
 
 /// Creates and syncs a temporary file.

@@ -1,18 +1,12 @@
 //! Reads files, and writes them atomically and durably.
 
-pub use crate::durable::{Error, Readers, io_error};
+pub use crate::durable::{Error, Readers, create_private_dir, io_error};
 pub use platform::disk::LockGuard;
 
 use crate::durable::{create, rename};
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, Write as _};
-use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
-
-/// Creates a directory and its parents with mode 0700, because node state contains log lines.
-pub fn create_private_dir(path: &Path) -> Result<(), Error> {
-    fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(io_error(path))
-}
 
 /// Reads a text file, which may be [sealed](crate::sealed). An editor's byte order mark is removed.
 pub fn read(path: &Path) -> Result<String, Error> {
@@ -52,6 +46,7 @@ pub fn remove_dir(path: &Path) -> Result<(), Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::fs;
 
     #[test]
     fn secret_is_written_atomically_with_owner_only_mode() {

@@ -74,8 +74,10 @@ fn replace(path: &Path, key: Option<FileKey>, plain: &[u8]) -> io::Result<()> {
     create(&new, key, plain).and_then(|()| durable::rename(&new, path))
 }
 
-/// Creates a file for its owner only, sealed if there is a `key`. A partial file is removed.
+/// Creates a file and its directory for their owner only, sealed if there is a `key`. A partial
+/// file is removed.
 fn create(path: &Path, key: Option<FileKey>, plain: &[u8]) -> io::Result<()> {
+    durable::create_private_dir(durable::parent(path)).map_err(io::Error::other)?;
     let sealed = key.map(|key| records::encode(&key, plain));
     let written = durable::create(path, Readers::Owner, |mut file| {
         file.write_all(sealed.as_deref().unwrap_or(plain))

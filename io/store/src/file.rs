@@ -2,13 +2,14 @@
 
 use crate::{Error, Result};
 use platform::disk::LockGuard;
-use std::fs::{self, DirBuilder, File, OpenOptions, TryLockError};
+use std::fs::{self, DirBuilder, File, OpenOptions, Permissions, TryLockError};
 use std::io::{self, Read, Seek, Write};
-use std::os::unix::fs::DirBuilderExt;
+use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
 /// Only the owner may read the state, because examples contain raw log lines.
 const DIR_MODE: u32 = 0o700;
+pub(crate) const FILE_MODE: u32 = 0o600;
 
 const LOCK_SUFFIX: &str = ".lock";
 
@@ -28,6 +29,12 @@ fn parent_dir(path: &Path) -> &Path {
 pub(crate) fn create_parent_dir(path: &Path) -> Result<()> {
     let dir = parent_dir(path);
     DirBuilder::new().recursive(true).mode(DIR_MODE).create(dir).map_err(Error::files(dir))
+}
+
+/// Withdraws the access of other users to a file. That fails if another user owns it, who then
+/// decides on its mode.
+pub(crate) fn make_private(path: &Path) {
+    let _ = fs::set_permissions(path, Permissions::from_mode(FILE_MODE));
 }
 
 /// An exclusive lock on a path, held until dropped. The kernel releases it when the process exits.

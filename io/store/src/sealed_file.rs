@@ -9,12 +9,14 @@
 
 use crate::backend::BackendResult;
 use crate::error::remember_write_failure;
+use crate::file::{FILE_MODE, make_private};
 use crate::limits::SECTOR;
 use crate::{Error, Result, backend};
 use redb::StorageBackend;
 use std::fs::File;
 use std::io::{self, Read as _, Write as _};
 use std::ops::Bound;
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 use vault::{Content, FileKey, HEADER_BYTES, KeyVersion, Layout, OVERHEAD, Policy};
 
@@ -54,7 +56,8 @@ pub(crate) struct SealedBackend {
 impl SealedBackend {
     pub fn create(path: &Path, policy: &Policy, geometry: Geometry) -> Result<Self> {
         let key = policy.new_key(Content::Data, Layout::Blocks);
-        let file = File::options().read(true).write(true).create_new(true).open(path);
+        let file =
+            File::options().read(true).write(true).create_new(true).mode(FILE_MODE).open(path);
         let mut file = file.map_err(Error::files(path))?;
 
         let header = key.as_ref().map(FileKey::encoded_header).unwrap_or_default();
@@ -64,6 +67,7 @@ impl SealedBackend {
 
     pub fn open(path: &Path, policy: &Policy, geometry: Geometry) -> Result<Self> {
         let file = File::options().read(true).write(true).open(path).map_err(Error::files(path))?;
+        make_private(path);
         let mut start = Vec::new();
         (&file).take(HEADER_BYTES as u64).read_to_end(&mut start).map_err(Error::files(path))?;
 

@@ -122,7 +122,7 @@ impl TableStore<'_> {
         table.verify().map_err(invalid)?;
 
         let is_replaced = path.exists();
-        host::files::write(&path, &bytes)?;
+        host::sealed::write(&path, &bytes, host::sealed::Content::Data)?;
         Ok(AddedTable { summary: table.summary, is_replaced })
     }
 

@@ -10,7 +10,7 @@ use host::{Clock as _, InputLocation, SystemClock, walk};
 use indicators::{ImportReport, Indicator, IndicatorSetBuilder, SkippedEntries};
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
-use std::io::{self, BufWriter, Read as _};
+use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use unpacking::{Source, Unpacked};
 
@@ -313,7 +313,6 @@ impl IndicatorLists {
         let account = read(&source, &mut |indicator| indicators.push(indicator))?;
         let list = IndicatorList::new(name, source, account, indicators)?;
 
-        fs::create_dir_all(&self.0).map_err(io_error(&self.0))?;
         write_list(&path, &list).map_err(io_error(&path))?;
         Ok(list.info)
     }
@@ -341,11 +340,9 @@ fn io_error(path: &Path) -> impl Fn(io::Error) -> Error + use<> {
 
 /// Replaces a stored list atomically.
 fn write_list(path: &Path, list: &IndicatorList) -> io::Result<()> {
-    let new = path.with_extension("new");
-    let mut file = BufWriter::new(File::create(&new)?);
-    list.encode(&mut file)?;
-    file.into_inner()?.sync_all()?;
-    fs::rename(&new, path)
+    let mut text = Vec::new();
+    list.encode(&mut text)?;
+    host::sealed::write(path, &text, host::sealed::Content::Data).map_err(io::Error::other)
 }
 
 fn read_info(path: &Path) -> Result<IndicatorListInfo, Error> {

@@ -3,6 +3,7 @@
 
 pub use coordination::control_log::PARSERS_DOCUMENT as PARSERS;
 use host::files::{self, Error};
+use host::sealed::{self, Content};
 use parsers::{Parser, Parsers};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -73,7 +74,7 @@ impl ParserStore {
         if self.parsers.is_empty() {
             return std::fs::remove_file(&path).map_err(files::io_error(&path));
         }
-        files::write(&path, &self.to_json())
+        sealed::write(&path, &self.to_json(), Content::Data)
     }
 
     pub fn to_json(&self) -> Vec<u8> {

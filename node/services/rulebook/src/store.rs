@@ -161,7 +161,7 @@ impl RuleStore {
 
     /// Writes the store atomically.
     pub fn save(&self) -> Result<(), Error> {
-        files::write(&self.path, &self.clone().into_json())
+        host::sealed::write(&self.path, &self.clone().into_json(), host::sealed::Content::Data)
     }
 
     /// Returns the name and text of every added rule file, with its edits.

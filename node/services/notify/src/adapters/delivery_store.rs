@@ -189,7 +189,7 @@ impl DeliveryStore {
         let line = |entry| serde_json::to_string(entry).unwrap_or_default() + "\n";
         let lines: String = entries.iter().map(line).collect();
 
-        fs::create_dir_all(&self.dir).map_err(io_error(&self.dir))?;
+        files::create_private_dir(&self.dir)?;
         if fs::metadata(&path).is_ok_and(|file| file.len() > MAX_LOG_BYTES) {
             sealed::rename(&path, &self.dir.join(ROTATED_LOG)).map_err(io_error(&path))?;
         }
