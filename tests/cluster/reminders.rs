@@ -83,6 +83,20 @@ fn warning_ends_although_its_cause_ended_while_every_node_was_down() {
 }
 
 #[test]
+fn automatic_run_asks_the_channels_for_its_approval() {
+    let (site, chat) = start_with_chat();
+    let firewall = MockService::recorder();
+    let request = json!({ "type": "http-api", "command": "POST /__address__:value HTTP/1.1" });
+    site.cluster.add_playbook("block", 0.9, &request, &firewall);
+    site.cluster.set_up_responses("[[automatic]]\nplaybook = 'block'\nseverity = 'critical'\n");
+
+    send(&site, &break_in());
+
+    chat.wait_for("waits for approval");
+    assert!(firewall.accepted().is_empty());
+}
+
+#[test]
 fn shell_step_with_text_waits_and_is_announced() {
     let (site, chat) = start_with_chat();
     let cluster = &site.cluster;

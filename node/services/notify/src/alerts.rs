@@ -15,7 +15,7 @@ pub enum AlertKind {
     CriticalWindow,
     /// The deadline for handling an incident is at risk.
     ResponseTarget,
-    /// A response waits for an approval that neither its playbook nor its rule asked for.
+    /// A response waits for an approval, and no person who started it expects that.
     HeldResponse,
     /// An integration has failed its check.
     Integration,

@@ -1,12 +1,13 @@
-//! Lists the runs that wait for an approval which nobody expects.
+//! Lists the runs that wait for an approval of which nobody would know.
 
 use super::ResponseService;
+use super::automatic::AUTOMATIC_INITIATOR;
 use super::questions::hold_reason;
 use super::stored::StoredRun;
 use coordination::control_log::ControlLog;
 use response::run::Prompt;
 
-/// A question with which a run holds back an action that would otherwise be taken at once.
+/// A request for approval of a run that no person started, or that its starter does not expect.
 pub struct HeldRun {
     pub run: String,
     pub question: String,
@@ -32,7 +33,8 @@ impl ResponseService {
         for stored in states.iter().filter_map(|state| StoredRun::decode(state).ok()) {
             for question in self.questions(&stored) {
                 let Prompt::Approval { text, .. } = &question.prompt else { continue };
-                if hold_reason(&stored, text).is_none() {
+                let is_automatic = stored.metadata.by == AUTOMATIC_INITIATOR;
+                if !is_automatic && hold_reason(&stored, text).is_none() {
                     continue;
                 }
 
