@@ -31,6 +31,25 @@ fn key_is_announced_before_it_expires() {
 }
 
 #[test]
+fn filtered_channel_hears_of_a_fault_only_if_no_other_would() {
+    let site = Site::start();
+    let filtered = MockService::recorder();
+    let filter = "--class scan --severity high";
+    site.cluster.add(&format!("scans slack http://{}/ --plain {filter}", filtered.address));
+
+    site.cluster.run("access key first --role shipper --for 1d");
+    filtered.wait_for("API key first expires");
+
+    let general = MockService::recorder();
+    site.cluster.add(&format!("soc slack http://{}/ --plain", general.address));
+    site.cluster.settle();
+    site.cluster.run("access key second --role shipper --for 1d");
+    general.wait_for("API key second expires");
+    site.cluster.settle();
+    assert_eq!(filtered.count("API key second"), 0);
+}
+
+#[test]
 fn webhook_subscribes_to_reminders() {
     let site = Site::start();
     let soar = MockService::recorder();

@@ -9,6 +9,7 @@ use crate::gauge;
 use coordination::control_log::ControlLog;
 use coordination::control_log::access::{AccessToken, TokenKind};
 use coordination::control_log::limits::{MAX_API_KEYS, MAX_RUNS, MAX_STORED_RUNS};
+use coordination::roles::Role;
 use domain::{Text, Timestamp};
 use formatting::{time, visible};
 
@@ -29,6 +30,7 @@ const MAX_NOTICE_SECS: f64 = 21.0 * DAY_SECS;
 /// An API key that is near the end of its life.
 pub struct ExpiringKey {
     pub name: Text,
+    pub role: Role,
     pub until: Timestamp,
 }
 
@@ -49,7 +51,9 @@ pub fn expiring_keys(log: &ControlLog, now: Timestamp) -> Vec<ExpiringKey> {
         life >= DAY_SECS && key.until.since(now) <= (life / 4.0).clamp(DAY_SECS, MAX_NOTICE_SECS)
     };
     let expiring = live_keys(log, now).filter(is_expiring);
-    expiring.map(|key| ExpiringKey { name: key.name.clone(), until: key.until }).collect()
+    expiring
+        .map(|key| ExpiringKey { name: key.name.clone(), role: key.role, until: key.until })
+        .collect()
 }
 
 /// The usage of the control log's limited resources.
@@ -94,7 +98,7 @@ impl ControlLogUsage {
             warnings
                 .push(format!("{keys} API keys exist (limit {MAX_API_KEYS}); revoke unused ones"));
         }
-        for ExpiringKey { name, until } in &self.expiring_keys {
+        for ExpiringKey { name, until, .. } in &self.expiring_keys {
             let name = visible(name);
             let until = time(*until);
             warnings.push(format!("API key {name} expires at {until}; {}", ExpiringKey::ADVICE));

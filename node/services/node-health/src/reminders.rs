@@ -6,6 +6,7 @@ use actors::mailbox::Inbox;
 use actors::ports::Clock;
 use actors::service::Service;
 use cluster::member::ControlLogReader;
+use coordination::roles::Role;
 use domain::{Severity, Timestamp};
 use formatting::{time, visible};
 use notify::Notifier;
@@ -74,9 +75,11 @@ impl Reminder {
 
     fn of_key(key: &ExpiringKey) -> Self {
         let expires = time(key.until);
+        // Logs or findings stop arriving when such a key expires.
+        let is_for_input = matches!(key.role, Role::Shipper | Role::Edge);
         Self {
             name: format!("{}/{}", key.name, key.until.secs()),
-            severity: Severity::Medium,
+            severity: if is_for_input { Severity::High } else { Severity::Medium },
             title: format!("API key {} expires at {expires}", visible(&key.name)),
             advice: ExpiringKey::ADVICE.into(),
             facts: Vec::new(),

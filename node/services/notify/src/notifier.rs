@@ -171,16 +171,20 @@ impl Notifier {
 
     fn read_signing_keys(&self) -> Vec<SigningKey> {
         let mut keys = Vec::new();
-        for (name, committed) in self.committed_channels() {
-            if let Some(config) = self.config(&name, &committed.hash)
-                && let Channel::Caep(channel) = config.spec.target
-            {
+        for config in self.committed_configs() {
+            if let Channel::Caep(channel) = config.spec.target {
                 keys.extend(channel.public_key());
             }
         }
         keys.sort();
         keys.dedup();
         keys
+    }
+
+    /// Reads the configurations of the channels, apart from those that have yet to arrive.
+    pub(super) fn committed_configs(&self) -> impl Iterator<Item = ChannelConfig> {
+        let channels = self.committed_channels().into_iter();
+        channels.filter_map(|(name, committed)| self.config(&name, &committed.hash))
     }
 
     pub(super) fn committed_channels(&self) -> CommittedChannels {

@@ -8,6 +8,7 @@ use super::{DeliveryLoop, RateWindow, RoundFailure, backoff, new_client};
 use crate::alert_messages::AlertMessage;
 use crate::alerts::{Alert, AlertKind};
 use crate::channel::Channel;
+use crate::config::ChannelSpec;
 use crate::delivery_state::DeliveryEntry;
 use crate::message::DeliveryOutcome;
 use crate::notices::{IncidentNotice, NoticeReason, rate_limit};
@@ -36,6 +37,12 @@ fn lead_entries(notice: &IncidentNotice) -> Vec<(FindingId, DeliveryEntry)> {
         entry.state = entry.state.with_lead(true);
     }
     marks
+}
+
+/// Returns whether a channel is for more than certain attacks or hosts, and so for alerts too.
+fn is_general(spec: &ChannelSpec) -> bool {
+    let filter = &spec.filter;
+    filter.classes.is_empty() && filter.about.is_empty() && filter.query.is_none()
 }
 
 impl DeliveryLoop {
@@ -80,16 +87,29 @@ impl DeliveryLoop {
     fn is_wanted(&self, alert: &Alert) -> bool {
         let spec = &self.config.spec;
         let filter = &spec.filter;
-        // A channel for certain attacks or hosts is not meant for operational problems.
-        let is_general =
-            filter.classes.is_empty() && filter.about.is_empty() && filter.query.is_none();
         let min_severity = filter.severity.unwrap_or(spec.default_severity());
         // A new channel is not warned of the whole backlog.
         let is_backlog = alert.kind == AlertKind::ResponseTarget
             && alert.since.millis() < self.config.added
             && self.state.get(alert.key()).is_none();
 
-        is_general && alert.severity >= min_severity && !is_backlog
+        alert.severity >= min_severity
+            && !is_backlog
+            && (is_general(spec) || self.is_last_resort(alert))
+    }
+
+    /// Returns whether this channel must report a fault despite its filter, because no person would
+    /// hear of it otherwise. It then also reports the fault's end.
+    fn is_last_resort(&self, alert: &Alert) -> bool {
+        let is_fault = !matches!(alert.kind, AlertKind::CriticalWindow | AlertKind::ResponseTarget);
+        let has_general_channel = || {
+            let mut channels = self.notifier.committed_configs();
+            channels.any(|other| other.spec.target.is_human() && is_general(&other.spec))
+        };
+
+        is_fault
+            && self.config.spec.target.is_human()
+            && (self.state.get(alert.key()).is_some() || !has_general_channel())
     }
 
     /// Returns the pending messages. Alerts that were only part of a summary end without one.
@@ -224,7 +244,7 @@ impl DeliveryLoop {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::{ChannelConfig, ChannelSpec};
+    use crate::config::ChannelConfig;
     use crate::delivery_state::DeliveryState;
     use crate::tests::{TestNode, hostile_notice};
     use domain::Timestamp;
