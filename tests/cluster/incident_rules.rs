@@ -128,6 +128,32 @@ fn flow_from_gate(secs_ago: i64, target: &str, port: u16) -> String {
 }
 
 #[test]
+fn rule_on_findings_blocks_no_address_that_may_be_the_victim() {
+    let cluster = Cluster::start();
+    let firewall = MockService::http(|service, head, _| {
+        service.accept(head.split(' ').nth(1).unwrap());
+        (200, String::new())
+    });
+    let request = json!({ "type": "http-api", "command": "POST /__address__:value HTTP/1.1" });
+    cluster.add_playbook("block", 0.9, &request, &firewall);
+    let rule = "[[automatic]]\nplaybook = 'block'\nseverity = 'medium'\napproval = false\n";
+    cluster.set_up_responses(rule);
+
+    for (source, destination) in [(GATE, "10.9.0.6"), (ATTACKER, "10.9.0.7")] {
+        let alert = json!({
+            "timestamp": ago(60).to_string(), "event_type": "alert", "proto": "TCP",
+            "src_ip": source, "src_port": 80, "dest_ip": destination, "dest_port": 50_000,
+            "alert": { "signature": "Output of id", "signature_id": 9, "severity": 1 },
+        });
+        cluster.post_log(0, &alert);
+    }
+    cluster.settle();
+
+    assert!(cluster.run("findings list --severity medium").contains(GATE));
+    assert_eq!(firewall.accepted(), [format!("/{ATTACKER}")]);
+}
+
+#[test]
 fn attack_chain_starts_the_playbook_with_the_escalated_severity() {
     let site = Site::start("__address__", "severity = 'critical'\nquery = 'chain:*'");
     site.send("usual.json", [flow_from_gate(3 * HOUR, "10.9.0.1", 443)]);

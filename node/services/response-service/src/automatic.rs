@@ -104,6 +104,9 @@ impl ResponseService {
         if self.is_halted() || self.duty_epoch(&record.id.to_string()).is_none() {
             return;
         }
+        if self.names_victim_address(record) {
+            return;
+        }
         let Some(config) = self.config() else { return };
 
         let mut matched = BTreeSet::new();

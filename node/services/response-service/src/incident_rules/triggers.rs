@@ -136,14 +136,22 @@ impl ResponseService {
         Ok(triggers)
     }
 
+    /// Returns whether a finding is about an address that may be the victim. A rule on findings
+    /// skips it, because playbooks block addresses.
+    pub(crate) fn names_victim_address(&self, finding: &ReplicatedFinding) -> bool {
+        matches!(finding.entity, Entity::Host(Host::Ip(_)))
+            && self.with_filing(finding.clone()).may_name_victim()
+    }
+
+    fn with_filing(&self, finding: ReplicatedFinding) -> Evidence {
+        let filing = self.deps.findings.filings().all().get(&finding.id).cloned();
+        Evidence { finding, filing }
+    }
+
     /// Reads an incident's findings, the earliest first.
     fn evidence(&self, incident: &IncidentRecord) -> Vec<Evidence> {
-        let replica = &self.deps.findings;
-        let mut evidence = Vec::new();
-        for finding in incident.findings().filter_map(|id| replica.get(id)) {
-            let filing = replica.filings().all().get(&finding.id).cloned();
-            evidence.push(Evidence { finding, filing });
-        }
+        let findings = incident.findings().filter_map(|id| self.deps.findings.get(id));
+        let mut evidence: Vec<_> = findings.map(|finding| self.with_filing(finding)).collect();
         evidence.sort_by_key(|item| (item.finding.first_seen, item.finding.id));
         evidence
     }
