@@ -203,8 +203,8 @@ pub struct VerdictProcessor {
     pub wanted_matches: WantedMatches,
     /// The evidence in each open finding's examples, against which new evidence is recognized.
     examples: BTreeMap<FindingId, ExampleCoverage>,
-    /// Losses that no component counts itself, and those of replaced correlators.
-    losses: ProcessorLosses,
+    /// See [`ProcessorLosses::examples`].
+    lost_examples: u64,
     suspects: BTreeSet<(EntityId, SiteId)>,
     pub filer: Filer,
     pub activities: Activities,
@@ -235,7 +235,7 @@ impl VerdictProcessor {
             reports_generic_anomalies: false,
             wanted_matches: WantedMatches::default(),
             examples: BTreeMap::new(),
-            losses: ProcessorLosses::default(),
+            lost_examples: 0,
             suspects: BTreeSet::new(),
             filer: Filer::default(),
             activities: Activities::default(),
@@ -247,24 +247,21 @@ impl VerdictProcessor {
         }
     }
 
-    /// Switches all unfinalized batches to new rules, and discards the correlation state.
+    /// Switches all unfinalized batches to new rules.
     pub fn set_rules(&mut self, rules: &Arc<RuleSet>) {
-        // Keep the counts of the correlator that is replaced.
-        self.losses = self.losses();
         self.rules = Arc::clone(rules);
-        self.correlator = Correlator::new(rules);
+        self.correlator.switch_to(rules);
         self.provenance = rules.provenance();
     }
 
     pub fn losses(&self) -> ProcessorLosses {
-        let earlier = self.losses;
         let counts = self.correlator.counts();
         ProcessorLosses {
             aggregation: self.aggregator.losses(),
-            examples: earlier.examples,
-            correlation_groups: earlier.correlation_groups + counts.evicted_groups,
-            correlation_entries: earlier.correlation_entries + counts.dropped_entries,
-            correlation_resets: earlier.correlation_resets + counts.resets,
+            examples: self.lost_examples,
+            correlation_groups: counts.evicted_groups,
+            correlation_entries: counts.dropped_entries,
+            correlation_resets: counts.resets,
             batches: self.resequencer.abandoned(),
             activities: self.activities.losses(),
         }
@@ -538,7 +535,7 @@ impl VerdictProcessor {
         let coverage = self.examples.entry(id).or_default();
         let selection =
             if adds_facts { coverage.select_notable(verdict) } else { coverage.select(verdict) };
-        self.losses.examples += u64::from(selection == Selection::LimitReached);
+        self.lost_examples += u64::from(selection == Selection::LimitReached);
         if selection == Selection::Keep {
             let source = self.sources.get(finalized.span.source);
             let source = source.as_deref().unwrap_or("?");

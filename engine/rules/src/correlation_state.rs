@@ -118,6 +118,15 @@ impl CorrelationStates {
         self.losses
     }
 
+    /// Moves each correlation's groups to its new index, and drops those that get none.
+    pub fn renumber(&mut self, new_index: impl Fn(u16) -> Option<u16>) {
+        let groups = std::mem::take(&mut self.groups).into_iter();
+        self.groups = groups
+            .filter_map(|((index, site, key), group)| Some(((new_index(index)?, site, key), group)))
+            .collect();
+        self.entries = self.groups.values().map(CorrelationGroup::entries).sum();
+    }
+
     /// Adds an event at `secs` since the epoch to the correlation at `index`. `key` identifies the
     /// rule or correlation that matched it. Returns the result if the condition now holds and is
     /// not suppressed.

@@ -13,7 +13,7 @@ use crate::load::{LoadedCorrelation, correlation_key, rule_key};
 use crate::set::RuleSet;
 use domain::entity::hash_bytes;
 use domain::{Event, RuleHit, SiteId, Text};
-use rsigma_eval::EventValue;
+use rsigma_eval::{EventValue, GroupByField};
 use rsigma_parser::CorrelationType;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -137,6 +137,47 @@ impl Correlator {
             hits: 0,
             hosts: BTreeMap::new(),
         }
+    }
+
+    /// Switches to the correlations of `set`. Those that count the same events as before keep their
+    /// windows, so that an unrelated change of content does not hide an attack in progress.
+    pub fn switch_to(&mut self, set: &RuleSet) {
+        let old = std::mem::replace(self, Self::new(set));
+        let new_indices: BTreeMap<String, u16> = self.definitions().zip(0..).collect();
+        let moved: Vec<Option<u16>> =
+            old.definitions().map(|definition| new_indices.get(&definition).copied()).collect();
+
+        self.states = old.states;
+        self.states.renumber(|index| moved[usize::from(index)]);
+        self.hosts = old.hosts;
+        self.inputs = old.inputs;
+        self.hits = old.hits;
+    }
+
+    /// Describes for each correlation all that the content of its windows depends on.
+    fn definitions(&self) -> impl Iterator<Item = String> {
+        self.correlations.iter().map(|LoadedCorrelation { compiled, template, .. }| {
+            let kind = compiled.correlation_type;
+            let is_temporal =
+                matches!(kind, CorrelationType::Temporal | CorrelationType::TemporalOrdered);
+            // Only a temporal window contains the keys, which depend on the order of loading.
+            let keys = is_temporal.then_some(&compiled.rule_refs);
+            let inputs: Vec<_> = compiled.rule_refs.iter().map(|key| self.id_of(key)).collect();
+            let group: Vec<&str> = compiled.group_by.iter().map(GroupByField::name).collect();
+            let window = (compiled.window_mode, compiled.timespan_secs, compiled.gap_secs);
+
+            let field = &compiled.condition.field;
+            format!("{:?}", (&template.id, kind, keys, inputs, group, window, field))
+        })
+    }
+
+    /// Returns the hash of the ID of the rule or correlation with this key.
+    fn id_of(&self, key: &str) -> Option<u64> {
+        if let Some(rule) = referenced_index(key, 'r') {
+            return self.rule_ids.get(&(rule as u32)).copied();
+        }
+        let lower = self.correlations.get(referenced_index(key, 'c')?)?;
+        Some(hash_bytes(lower.template.id.as_bytes()))
     }
 
     /// Selects the site of the inputs that follow. Events of different sites never correlate.

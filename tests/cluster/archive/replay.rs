@@ -26,6 +26,27 @@ fn counts(list: &Value) -> Vec<(&str, u64)> {
 }
 
 #[test]
+fn correlation_keeps_its_count_while_other_content_changes() {
+    let cluster = Cluster::start();
+    let change = |name: &str, text: &str, command: &str| {
+        fs::write(cluster.dir().join(name), text).unwrap();
+        cluster.run(&format!("{command} {name}"));
+        cluster.settle();
+    };
+    let logon = |secs| sshd(secs, "web1", "Accepted publickey for ann from 10.0.0.7");
+    change("busy.yml", &format!("{CORRELATION}level: high\n"), "rules add");
+
+    change("1.log", &logon(0), "send");
+    change("another.yml", WINDOW, "rules add");
+    change("2.log", &logon(1), "send");
+    change("assets.csv", "host,owner\nweb1,ann\n", "context add assets");
+    change("3.log", &logon(2), "send");
+
+    let found = Value::from(findings(cluster.dir(), &[])).to_string();
+    assert!(found.contains("Busy account"), "{found}");
+}
+
+#[test]
 fn rules_and_indicators_are_tried_on_the_past_without_findings() {
     let cluster = Cluster::start();
     let dir = cluster.dir();

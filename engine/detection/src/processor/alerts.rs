@@ -120,7 +120,7 @@ impl VerdictProcessor {
         let verdict = &example.verdict;
         let selection =
             if is_notable { coverage.select_notable(verdict) } else { coverage.select(verdict) };
-        self.losses.examples += u64::from(selection == Selection::LimitReached);
+        self.lost_examples += u64::from(selection == Selection::LimitReached);
         if selection == Selection::Keep {
             example.verdict.event = row.unwrap_or_default();
             example.source =
