@@ -3,11 +3,18 @@
 use crate::os::up::processes;
 use crate::support::cluster::Cluster;
 use crate::support::conn::{Conn, HEADER};
-use crate::support::http::loss_count;
-use crate::support::nodes::NODE_NAMES;
+use crate::support::http::{API_PORT_OFFSET, loss_count};
+use crate::support::nodes::{Layout, NODE_NAMES};
+use crate::support::queries::key;
+use crate::support::scenarios::archive_storage::guesses;
+use crate::support::scenarios::ingest::{LOGS, post};
 use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::until;
+use flate2::Compression;
+use flate2::write::GzEncoder;
 use std::fmt::Write as _;
+use std::io::Write as _;
+use std::net::TcpStream;
 
 /// Returns a log with one connection from each of `count` addresses, half of them internal.
 fn many_sources(count: u32) -> String {
@@ -37,12 +44,13 @@ fn peak_memory_after(cluster: &Cluster, count: u32) -> u32 {
     cluster.run("send scan.log --quiet");
     cluster.settle();
     assert!(cluster.run("findings list").contains("10.0.9.66"));
-    let peak = |id: u32| -> u32 {
-        let status = std::fs::read_to_string(format!("/proc/{id}/status")).unwrap();
-        let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
-        line.trim().trim_end_matches(" kB").parse::<u32>().unwrap() / 1_024
-    };
-    NODE_NAMES.iter().flat_map(|name| processes(cluster.dir(), name)).map(peak).max().unwrap()
+    NODE_NAMES.iter().flat_map(|name| processes(cluster.dir(), name)).map(peak_mib).max().unwrap()
+}
+
+fn peak_mib(process: u32) -> u32 {
+    let status = std::fs::read_to_string(format!("/proc/{process}/status")).unwrap();
+    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
+    line.trim().trim_end_matches(" kB").parse::<u32>().unwrap() / 1_024
 }
 
 fn evictions(cluster: &Cluster) -> f64 {
@@ -58,6 +66,40 @@ fn small_budget_evicts_entities_and_still_detects() {
     drop(cluster);
 
     let peak = peak_memory_after(&start_with_budget(320), 12_000);
+    assert!(peak <= 320, "{peak} MiB");
+}
+
+#[test]
+fn waiting_requests_stay_within_the_budget_and_leave_room_for_another_tenant() {
+    let cluster = Cluster::start_in(Layout::one_region(1), |nodes| {
+        nodes.edit_all_configs(|config| format!("memory_mb = 320\n{config}"));
+    });
+    cluster.run("tenants add quiet");
+    cluster.settle();
+    let quiet = cluster.run("--tenant quiet access key shipper --role shipper");
+    let quiet = format!("Authorization: Bearer {}\r\n", quiet.lines().next().unwrap());
+    let busy = [cluster.auth.clone(), key(cluster.dir(), "shipper")];
+
+    // Each batch has 1.7 MiB, and fits into the socket's buffer once it is compressed.
+    let mut batch = GzEncoder::new(Vec::new(), Compression::default());
+    batch.write_all(guesses(0, 17_000).as_bytes()).unwrap();
+    let batch = batch.finish().unwrap();
+    let send = |auth: &String| {
+        let mut stream = TcpStream::connect(("127.0.0.1", cluster.port + API_PORT_OFFSET)).unwrap();
+        let length = batch.len();
+        let head = format!("POST {LOGS} HTTP/1.1\r\nHost: node\r\nContent-Length: {length}");
+        write!(stream, "{head}\r\n{auth}\r\n\r\n").unwrap();
+        stream.write_all(&batch).unwrap();
+        stream
+    };
+    cluster.run("actors suspend eu-1 node/dealer");
+    let _waiting: Vec<TcpStream> = busy.iter().cycle().take(100).map(send).collect();
+
+    for secs in 0..20 {
+        let response = post(cluster.port, LOGS, &quiet, guesses(secs, 1).as_bytes());
+        assert_eq!(response.unwrap().0, 200);
+    }
+    let peak = processes(cluster.dir(), "eu-1").into_iter().map(peak_mib).max().unwrap();
     assert!(peak <= 320, "{peak} MiB");
 }
 

@@ -29,6 +29,7 @@ use cluster::topology::cluster_view;
 use cluster::transport::{Credentials, RegionDelay, Transport};
 use cluster::{BoxFuture, replication};
 use datapath::DataPath;
+use datapath::receiver::budget::IngestBudget;
 use encryption::NodeVault;
 use futures_util::future::join_all;
 use host::clock;
@@ -263,7 +264,8 @@ pub fn start<'a>(
 
         let mut seeds = config.seeds.clone();
         seeds.retain(|seed| *seed != me.address);
-        let subsystems = Subsystems::new();
+        let budget = IngestBudget::new(config.memory_budget());
+        let subsystems = Subsystems::new(budget.clone());
         let parts = MemberDeps {
             transport: Arc::clone(&transport),
             listener: Box::new(listener),
@@ -301,6 +303,7 @@ pub fn start<'a>(
             api: Arc::downgrade(&node.api),
             vault,
             identity,
+            budget,
             fatal,
         }));
         node.instrumentation = instrumentation;
@@ -325,13 +328,13 @@ struct Subsystems {
 }
 
 impl Subsystems {
-    fn new() -> Self {
+    fn new(budget: IngestBudget) -> Self {
         let registry = Arc::<Registry>::default();
         // Clients take a node without this service for one of an older release, so it must answer
         // from the node's first moment.
         let progress = Arc::default();
         registry.register(&progress);
-        Self { data: Arc::default(), rollout: Arc::default(), registry, progress }
+        Self { data: Arc::new(DataPath::new(budget)), rollout: Arc::default(), registry, progress }
     }
 
     /// Completes a tenant's `RunningNode` with its API and ingest gateway, once its member has

@@ -13,6 +13,7 @@ use actors::service::Service;
 use api::Api;
 use cluster::consensus::FatalHandler;
 use cluster::member::{ControlLogReader, TenantDeps};
+use datapath::receiver::budget::IngestBudget;
 use domain::{Text, lock};
 use encryption::{NodeVault, TenantFiles};
 use host::{clock, files};
@@ -52,6 +53,7 @@ pub(super) struct TenantHostDeps {
     pub api: Weak<Api>,
     pub vault: Arc<NodeVault>,
     pub identity: NodeIdentity,
+    pub budget: IngestBudget,
     pub fatal: FatalHandler,
 }
 
@@ -167,7 +169,7 @@ impl TenantHost {
         let corrupt_files = tenant_stores::corrupt_files(&config.data);
         lock(&self.corrupt_files).insert(name.clone(), corrupt_files);
 
-        let parts = Subsystems::new();
+        let parts = Subsystems::new(self.deps.budget.for_tenant(name));
         let deps = TenantDeps {
             findings: findings.with_retention(config.retention()),
             wall: Arc::new(clock::wall),

@@ -281,7 +281,7 @@ impl ApiState {
         // Scores are kept only for requests of up to `MAX_SCORED_EVENTS` lines.
         let mut lines = upload.records.split_inclusive(|byte| *byte == b'\n');
         upload.wants_scores = lines.nth(MAX_SCORED_EVENTS).is_none();
-        let outcome = logs::analyze(&upload, Durability::Local).await?;
+        let outcome = logs::analyze(&mut upload, Durability::Local).await?;
 
         let (mut records, mut results) = tokio::try_join!(
             cluster.findings_since(&outcome.start),

@@ -75,13 +75,13 @@ pub struct RejectedRecord {
 )]
 pub async fn send(
     Query(query): Query<IngestQuery>,
-    upload: Upload,
+    mut upload: Upload,
 ) -> Result<Json<IngestResponse>, Problem> {
     let durability = query.durability.as_deref().unwrap_or(Durability::Local.name());
     let durability = durability
         .parse::<Durability>()
         .map_err(|error| upload.refuse(Problem::bad_request(error)))?;
-    let outcome = analyze(&upload, durability).await?;
+    let outcome = analyze(&mut upload, durability).await?;
 
     Ok(Json(IngestResponse {
         events: outcome.counts.events,
@@ -103,7 +103,7 @@ pub fn rejected_records(outcome: &PushOutcome) -> Vec<RejectedRecord> {
 }
 
 /// Analyzes an upload, and returns 422 if none of its records could be parsed.
-pub async fn analyze(upload: &Upload, durability: Durability) -> Result<PushOutcome, Problem> {
+pub async fn analyze(upload: &mut Upload, durability: Durability) -> Result<PushOutcome, Problem> {
     // The outcome has a sample of the rejected records, so the callback for each does nothing.
     let outcome = upload.submit(durability, &mut |_, _| ()).await?;
     match parse_failure(&outcome) {

@@ -1,4 +1,8 @@
 //! Reads the body and the options of a request that carries log records.
+//!
+//! A body stays unread until the node has memory for it. Its size after decompression and
+//! conversion is unknown, so it gets the limit of a small text first, and that of a large one if it
+//! outgrows that. What it does not need returns to the node before the analysis.
 
 use super::ApiState;
 use super::limits::BODY_TIMEOUT;
@@ -10,31 +14,28 @@ use axum::http::StatusCode;
 use axum::http::header::{CONTENT_ENCODING, CONTENT_LENGTH, HeaderMap};
 use axum::http::request::Parts;
 use coordination::control_log::access::AuthenticatedCaller;
+use datapath::limits::MAX_SMALL_TEXT_BYTES;
 use datapath::protocol::message::Durability;
+use datapath::receiver::budget::{Reservation, SenderBudget};
 use domain::Text;
 use flate2::read::MultiGzDecoder;
 use futures_util::StreamExt as _;
 use host::timezone::Timezone;
-use ingest::gateway::{self, Gateway, OnRejection, PushOutcome, Semaphores};
+use ingest::gateway::{self, Gateway, OnRejection, PushOutcome};
 use ingest::protocols::{TooManyRecords, check_lines};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io::Read as _;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::timeout;
 
 /// The size limit for a body, before and after decompression. Shippers send batches of up to 20 MiB
 /// by default, and drop a batch that is refused.
 const MAX_BYTES: usize = 64 << 20;
 
-/// Bodies up to this size bypass the memory budget, since the rate limit already bounds them.
-const SMALL_BYTES: usize = 2 << 20;
-
-/// The total size of the large bodies that a node buffers at once. Further requests wait
-/// (backpressure). One sender gets at most half, so that it cannot block the others.
-const BUDGET_BYTES: usize = 8 * MAX_BYTES;
+/// The memory of a request whose body is unread, with the buffers of its connection.
+const WAITING_BYTES: usize = 32 << 10;
 
 /// Allows the largest body over a 2 Mbit/s link.
 pub const UPLOAD_TIMEOUT: Duration = Duration::from_secs(300);
@@ -53,8 +54,6 @@ pub struct Uploads {
     gateway: Arc<Gateway>,
     /// Each sender's time zone, by API key name.
     timezones: BTreeMap<String, Timezone>,
-    node_budget: Semaphores,
-    sender_budgets: Semaphores,
 }
 
 impl Uploads {
@@ -68,10 +67,51 @@ impl Uploads {
         self.gateway.stats().record_error(source, &error);
     }
 
-    pub fn new(gateway: Arc<Gateway>, timezones: BTreeMap<String, Timezone>) -> Self {
-        let node_budget = Semaphores::new(BUDGET_BYTES);
-        let sender_budgets = Semaphores::new(BUDGET_BYTES / 2);
-        Self { gateway, timezones, node_budget, sender_budgets }
+    pub const fn new(gateway: Arc<Gateway>, timezones: BTreeMap<String, Timezone>) -> Self {
+        Self { gateway, timezones }
+    }
+}
+
+/// The memory that a request holds until it is dropped.
+struct Memory {
+    budget: SenderBudget,
+    _waiting: Reservation,
+    small: Reservation,
+    large: Option<Reservation>,
+}
+
+impl Memory {
+    /// Waits for the memory of a small text. Fails at once if too many requests are waiting.
+    async fn reserve(gateway: &Gateway, source: &str, site: Option<&str>) -> Result<Self, Problem> {
+        let budget = gateway.budget_of(source, site).map_err(|error| unacknowledged(&error))?;
+        let waiting = budget.try_enqueue(WAITING_BYTES).ok_or_else(|| {
+            Problem::unavailable("too many requests are waiting at this node; send it again")
+        })?;
+
+        let small = budget.reserve_text(MAX_SMALL_TEXT_BYTES).await;
+        Ok(Self { budget, _waiting: waiting, small, large: None })
+    }
+
+    const fn has_room_for(&self, bytes: usize) -> bool {
+        self.large.is_some() || bytes <= MAX_SMALL_TEXT_BYTES
+    }
+
+    /// Waits for the memory of the largest text. A reservation cannot grow in steps, because
+    /// requests that hold one part while they wait for another could deadlock.
+    async fn grow(&mut self) {
+        if self.large.is_none() {
+            self.large = Some(self.budget.reserve_text(MAX_BYTES).await);
+        }
+    }
+
+    fn shrink_to(&mut self, bytes: usize) {
+        match &mut self.large {
+            Some(large) => {
+                large.shrink_to(bytes);
+                self.small.shrink_to(0);
+            }
+            None => self.small.shrink_to(bytes),
+        }
     }
 }
 
@@ -91,8 +131,7 @@ pub struct Upload {
     uploads: Arc<Uploads>,
     site: Option<Text>,
     timezone: Timezone,
-    /// The shares of the sender's and the node's memory budget, held until the upload is dropped.
-    budget: Option<[OwnedSemaphorePermit; 2]>,
+    memory: Memory,
 }
 
 fn query_parameter<'a>(parts: &'a Parts, wanted: &str) -> Option<Cow<'a, str>> {
@@ -138,18 +177,23 @@ impl FromRequest<Arc<ApiState>> for Upload {
             return Err(Problem::not_found("`detect --serve` cannot ingest logs; use a cluster"));
         };
 
+        let source = source_name(caller);
+        let refuse = |problem: &Problem| uploads.record_error(&source, problem);
+        let site = api.select_site(caller, &parts).inspect_err(refuse)?;
+        let memory = Memory::reserve(&uploads.gateway, &source, site.as_deref()).await;
+        let memory = memory.inspect_err(refuse)?;
+
         let mut upload = Self {
             records: Vec::new(),
             key: parts.headers.get("idempotency-key").map(|key| key.as_bytes().to_vec()),
             fingerprint: None,
-            source: source_name(caller),
+            source,
             wants_scores: false,
             uploads: Arc::clone(uploads),
             timezone: uploads.timezones.get(&*caller.name).cloned().unwrap_or_default(),
-            site: None,
-            budget: None,
+            site,
+            memory,
         };
-        upload.site = api.select_site(caller, &parts).map_err(|problem| upload.refuse(problem))?;
         upload.read(&parts, body).await.map_err(|problem| upload.refuse(problem))?;
         Ok(upload)
     }
@@ -169,11 +213,13 @@ impl Upload {
     /// Passes the records to the gateway, through which a node ingests logs, and waits for their
     /// analysis. With an idempotency key, a retry is not analyzed again.
     pub async fn submit(
-        &self,
+        &mut self,
         durability: Durability,
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Problem> {
-        let Self { records, source, timezone, .. } = self;
+        self.memory.shrink_to(self.records.len());
+
+        let Self { records, source, timezone, .. } = &*self;
         let request = gateway::PushRequest {
             source,
             site: self.site.as_deref(),
@@ -190,26 +236,39 @@ impl Upload {
             Some(key) => self.gateway().submit_once(request, key, content, on_rejection).await,
             None => self.gateway().submit(request, on_rejection).await,
         };
-        outcome.map_err(|error| {
-            let detail = format!("the records were not acknowledged ({error}); send them again");
-            Problem::unavailable(detail)
-        })
+        outcome.map_err(|error| unacknowledged(&error))
     }
 
     /// Replaces the records by the result of `convert`, which runs on a blocking thread.
     pub async fn convert<T: Send + 'static>(
         &mut self,
-        convert: impl FnOnce(&[u8]) -> Result<(Vec<u8>, T), Problem> + Send + 'static,
+        convert: impl Fn(&[u8]) -> Result<(Vec<u8>, T), Problem> + Send + Sync + 'static,
     ) -> Result<T, Problem> {
         let body = std::mem::take(&mut self.records);
-        let converted = blocking(move || convert(&body)).await?;
-        let (records, rest) = converted.map_err(|problem| self.refuse(problem))?;
-        self.records = records;
-        Ok(rest)
+        let bytes = body.len();
+        let conversion = Arc::new(move || convert(&body));
+
+        loop {
+            let parsing = self.memory.budget.reserve_parsing(bytes).await;
+            let conversion = Arc::clone(&conversion);
+            // The work continues if the client goes away, so it owns the reservation.
+            let work = move || {
+                let _parsing = parsing;
+                conversion()
+            };
+            let (records, rest) = blocking(work).await?.map_err(|problem| self.refuse(problem))?;
+            if self.memory.has_room_for(records.len()) {
+                self.records = records;
+                return Ok(rest);
+            }
+
+            // The result must not wait in memory that is not reserved.
+            drop((records, rest));
+            self.memory.grow().await;
+        }
     }
 
-    /// Reads the time zone and the whole body, which it decompresses. A large body waits for a
-    /// share of the memory budget.
+    /// Reads the time zone and the whole body, which it decompresses.
     async fn read(&mut self, parts: &Parts, body: Body) -> Result<(), Problem> {
         if let Some(name) = query_parameter(parts, "timezone") {
             // A plus sign that was not escaped arrives as a space.
@@ -218,7 +277,7 @@ impl Upload {
         }
 
         let is_gzip = is_declared_gzip(&parts.headers)?;
-        let length =
+        let length: Option<usize> =
             parts.headers.get(CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
         if length.is_some_and(|length| length > MAX_BYTES) {
             return Err(too_large());
@@ -230,13 +289,10 @@ impl Upload {
             if self.records.len() + frame.len() > MAX_BYTES {
                 return Err(too_large());
             }
-            self.records.extend_from_slice(&frame);
-            if self.records.len() > SMALL_BYTES {
-                // Only an uncompressed body with a declared length has a known final size. Any
-                // other reserves the maximum, because a reservation cannot grow.
-                let is_plain = !is_gzip && !self.records.starts_with(&GZIP_MAGIC);
-                self.reserve(length.filter(|_| is_plain).unwrap_or(MAX_BYTES)).await;
+            if !self.memory.has_room_for(self.records.len() + frame.len()) {
+                self.memory.grow().await;
             }
+            self.records.extend_from_slice(&frame);
         }
 
         // Some senders compress without declaring it.
@@ -246,12 +302,12 @@ impl Upload {
         check_lines(&self.records).map_err(too_many_records)
     }
 
-    /// Decompresses the records. The budget is reserved only if they exceed the small limit.
+    /// Decompresses the records. The memory grows only if they exceed a small text.
     async fn decompress(&mut self) -> Result<(), Problem> {
         let compressed = Arc::new(std::mem::take(&mut self.records));
-        for limit in [SMALL_BYTES, MAX_BYTES] {
-            if limit > SMALL_BYTES {
-                self.reserve(limit).await;
+        for limit in [MAX_SMALL_TEXT_BYTES, MAX_BYTES] {
+            if !self.memory.has_room_for(limit) {
+                self.memory.grow().await;
             }
             let compressed = Arc::clone(&compressed);
             // One extra byte shows whether the records exceed the limit.
@@ -262,18 +318,6 @@ impl Upload {
             }
         }
         Err(too_large())
-    }
-
-    /// Waits for a share of the memory budget. A request reserves only once, because requests that
-    /// hold one share while they wait for another could deadlock.
-    async fn reserve(&mut self, bytes: usize) {
-        if self.budget.is_none() {
-            let sender_permit =
-                self.uploads.sender_budgets.acquire(&self.source, bytes as u32).await;
-            // All senders share the node's budget, under the empty key.
-            let node_permit = self.uploads.node_budget.acquire("", bytes as u32).await;
-            self.budget = Some([sender_permit, node_permit]);
-        }
     }
 }
 
@@ -300,6 +344,10 @@ fn gunzip(compressed: &[u8], limit: usize) -> Result<Vec<u8>, Problem> {
     let read = MultiGzDecoder::new(compressed).take(limit as u64).read_to_end(&mut records);
     read.map_err(|error| Problem::bad_request(format!("the body is not valid gzip: {error}")))?;
     Ok(records)
+}
+
+fn unacknowledged(error: &gateway::Error) -> Problem {
+    Problem::unavailable(format!("the records were not acknowledged ({error}); send them again"))
 }
 
 fn too_large() -> Problem {

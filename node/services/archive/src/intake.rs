@@ -32,6 +32,17 @@ enum Destination {
 }
 
 impl Archive {
+    /// Runs a step for which a request waits. A slow one signals overload.
+    pub async fn watch_load<T>(&self, step: impl Future<Output = T>) -> T {
+        let _ticket = self.load.start(&*self.deps.clock);
+        step.await
+    }
+
+    /// Returns whether the analysis of a source's records may be deferred under overload.
+    pub fn may_defer(&self, sender: &str) -> bool {
+        self.deps.config.is_low_priority(sender)
+    }
+
     /// Runs the `analysis` of the records of `site`, and returns when they are also stored.
     pub async fn store_during<T, E>(
         &self,
@@ -43,11 +54,7 @@ impl Archive {
             return analysis.await;
         }
 
-        let analysis = async {
-            // The ticket times the analysis until it is dropped. A slow one signals overload.
-            let _ticket = self.load.start(&*self.deps.clock);
-            analysis.await
-        };
+        let analysis = self.watch_load(analysis);
         let storing = async { self.store(site, self.encode(site, received)).await };
         let (analyzed, stored) = tokio::join!(biased; analysis, storing);
 
@@ -72,7 +79,7 @@ impl Archive {
     /// low priority. Returns whether it did.
     pub async fn defer(&self, site: &str, sender: &str, received: Received<'_>) -> bool {
         let Some(first) = received.batches.first() else { return false };
-        if !self.deps.config.is_low_priority(sender) {
+        if !self.may_defer(sender) {
             return false;
         }
 

@@ -10,13 +10,14 @@
 
 use crate::analytics::triage_time;
 use crate::limits::{
-    MAX_HIT_LISTS_PER_PAGE, MAX_HOUR_DIGESTS, MAX_QUERY_BYTES, MIN_EVENTS_FOR_COST,
+    MAX_HIT_LISTS_PER_PAGE, MAX_HOUR_DIGESTS, MAX_QUERY_BYTES, MIN_EVENTS_FOR_COST, NO_ROOM_DELAY,
 };
 use crate::protocol::lane::respond;
 use crate::protocol::message::{
     self, CopiedLog, DataRequest, DataResponse, Share, SiteChoice, SiteTarget,
 };
 use crate::protocol::priority::Priority;
+use crate::receiver::budget::SenderBudget;
 use crate::receiver::ingest::{self, AppendRequest};
 use crate::recovery::checkpoints::{CheckpointStore, CheckpointVersion};
 use crate::recovery::ledger;
@@ -30,6 +31,7 @@ use pipeline::explanation::{ExplainOptions, explain};
 use std::ops::Bound;
 use std::sync::Arc;
 use tokio::sync::oneshot;
+use tokio::time::sleep;
 
 /// A request without the envelopes around it.
 struct UnwrappedRequest<'a> {
@@ -82,8 +84,19 @@ impl DataPath {
             | DataRequest::SortedAppend { .. }
             | DataRequest::OpenStream(_)
             | DataRequest::ContinueStream(_) => {
+                let budget = match self.budget_of(&sender, site.as_ref().map(|own| &*own.site)) {
+                    Ok(budget) => budget,
+                    Err(DataPathUnavailable(reason)) => return DataResponse::Retry(reason),
+                };
+                let Some(_waiting) = budget.try_enqueue(bytes.len()) else {
+                    drop(bytes);
+                    // Senders retry almost at once, so the node sets the pace.
+                    sleep(NO_ROOM_DELAY).await;
+                    return DataResponse::Retry("too many requests are waiting at the node".into());
+                };
+
                 let request = UnwrappedRequest { site, request, payload };
-                self.ingest_records(running, sender, request).await
+                self.ingest_records(running, sender, &budget, request).await
             }
             DataRequest::MarkAnalyzed { durability, range } => {
                 running.ingest.mark(site, durability, &range).await
@@ -101,6 +114,7 @@ impl DataPath {
         &self,
         running: &RunningState,
         sender: String,
+        budget: &SenderBudget,
         request: UnwrappedRequest<'_>,
     ) -> DataResponse {
         let UnwrappedRequest { site, request, payload } = request;
@@ -110,7 +124,13 @@ impl DataPath {
 
         let priority = Priority::of_sender(&sender, &*running.ingest.view);
         let site = running.ingest.prioritize(site, priority);
+        // A stream reserves its memory when it opens.
+        let _parsing = match request {
+            DataRequest::OpenStream(_) | DataRequest::ContinueStream(_) => None,
+            _ => Some(self.admit(budget, payload.len()).await),
+        };
         let _permit = self.appends.acquire(priority).await;
+
         match request {
             DataRequest::Append { source, durability, options, at, last } => {
                 let append = AppendRequest { site, source, durability, options, at, last };
@@ -123,7 +143,9 @@ impl DataPath {
             DataRequest::SortedAppend { durability, pieces } => {
                 running.ingest.append_many(&sender, site, durability, pieces, payload).await
             }
-            DataRequest::OpenStream(start) => running.ingest.open_stream(sender, site, start).await,
+            DataRequest::OpenStream(start) => {
+                running.ingest.open_stream(sender, budget, site, start).await
+            }
             DataRequest::ContinueStream(chunk) => {
                 running.ingest.continue_stream(&sender, chunk, payload).await
             }

@@ -52,6 +52,7 @@ use pipeline::supervision_tree::{EDGE, LEARNING, PipelineDeps};
 use protocol::message;
 use protocol::priority::{Permits, Priority};
 use receiver::accounting::IngestStats;
+use receiver::budget::{IngestBudget, Reservation, SenderBudget};
 use receiver::ingest::Ingest;
 use recovery::checkpoints::CheckpointStore;
 use recovery::filing_replication::FilingReplicator;
@@ -66,6 +67,7 @@ use tokio::sync::Semaphore;
 /// A node's data path. It serves the data lane once it is running.
 pub struct DataPath {
     running: OnceLock<RunningState>,
+    budget: IngestBudget,
     appends: Permits,
     stats: Arc<IngestStats>,
 }
@@ -114,15 +116,20 @@ pub struct DataPathDeps {
 
 impl Default for DataPath {
     fn default() -> Self {
-        Self {
-            running: OnceLock::new(),
-            appends: Permits::new(MAX_CONCURRENT_APPENDS),
-            stats: Arc::default(),
-        }
+        Self::new(IngestBudget::default())
     }
 }
 
 impl DataPath {
+    pub fn new(budget: IngestBudget) -> Self {
+        Self {
+            running: OnceLock::new(),
+            budget,
+            appends: Permits::new(MAX_CONCURRENT_APPENDS),
+            stats: Arc::default(),
+        }
+    }
+
     /// Runs the node's actors until the future is dropped, and rejects requests before and after.
     /// If an actor failure escalates or the disk fails, the node must exit.
     pub fn run(self: Arc<Self>, deps: DataPathDeps) -> BoxFuture<'static, Result<(), Error>> {
@@ -199,6 +206,28 @@ impl DataPath {
     /// Returns the rules in use, once the node runs.
     pub fn rules(&self) -> Result<Arc<RuleSet>, DataPathUnavailable> {
         Ok(self.running()?.ingest.rules.current())
+    }
+
+    /// Returns the share of the node's memory for the records that `sender` sends to `site`.
+    pub fn budget_of(
+        &self,
+        sender: &str,
+        site: Option<&str>,
+    ) -> Result<SenderBudget, DataPathUnavailable> {
+        let ingest = &self.running()?.ingest;
+        let site = site.map_or_else(|| ingest.site_name(None), Text::from);
+        let priority = Priority::of_sender(sender, &*ingest.view);
+        let can_be_deferred = ingest.archive.as_ref().is_some_and(|own| own.may_defer(sender));
+        Ok(self.budget.for_sender(sender, &site, priority, can_be_deferred))
+    }
+
+    /// Waits until a sender may parse a text of `bytes`. A long wait signals overload.
+    pub async fn admit(&self, budget: &SenderBudget, bytes: usize) -> Reservation {
+        let reservation = budget.reserve_parsing(bytes);
+        match self.running.get() {
+            Some(running) => running.ingest.watch_load(reservation).await,
+            None => reservation.await,
+        }
     }
 
     /// Archives and analyzes the records that `sender` has pushed. Under overload, those of a

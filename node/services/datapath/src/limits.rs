@@ -30,8 +30,45 @@ pub const MAX_APPEND_WEIGHT: usize = 4 * MAX_APPEND_BYTES;
 /// Events per message to an owner. Each takes its record's size plus up to a few hundred bytes.
 pub const MAX_PART_EVENTS: usize = 4_096;
 
-/// Open streams per node. One keeps the shards busy, and further senders use appends.
-pub const MAX_STREAMS: usize = 4;
+/// The size of one of a node's [pools](crate::receiver::budget), which follows its memory budget.
+#[derive(Clone, Copy)]
+pub struct PoolSize {
+    /// The size under the default budget.
+    pub default: usize,
+    /// The size under the smallest budgets, which still serves two tenants at once.
+    pub min: usize,
+}
+
+/// The bytes that requests occupy on arrival. One sender can have 2,048 HTTP requests waiting, or
+/// 256 under the smallest budgets, which still covers the burst that its rate limit allows.
+pub const WAITING_POOL: PoolSize = PoolSize { default: 256 << 20, min: 32 << 20 };
+
+/// The size up to which a text counts as small. Most shippers' batches are.
+pub const MAX_SMALL_TEXT_BYTES: usize = 2 << 20;
+
+/// The bytes of small texts. One sender can transfer from 4 to 32 bodies at once.
+pub const SMALL_TEXT_POOL: PoolSize = PoolSize { default: 256 << 20, min: 32 << 20 };
+
+/// The bytes of large texts: from 2 to 12 HTTP bodies of the largest size.
+pub const LARGE_TEXT_POOL: PoolSize = PoolSize { default: 768 << 20, min: 128 << 20 };
+
+/// The bytes of events on their way to a verdict. Two full portions keep the shards busy.
+pub const PARSING_POOL: PoolSize = PoolSize { default: 512 << 20, min: 2 * MAX_PARSING_BYTES };
+
+/// The memory of typical events, with their copies for the owner and the archive, per raw byte.
+pub const PARSING_FACTOR: usize = 10;
+
+/// The least that parsing reserves, because a few short records may expand far more than that.
+pub const MIN_PARSING_BYTES: usize = 1 << 20;
+
+/// The memory of a portion of [`MAX_APPEND_WEIGHT`].
+pub const MAX_PARSING_BYTES: usize = 16 << 20;
+
+/// Open streams. One keeps the shards busy, and further senders use appends.
+pub const STREAM_POOL: PoolSize = PoolSize { default: 8, min: 2 };
+
+/// The delay before a sender repeats a request for which the node had no room.
+pub const NO_ROOM_DELAY: Duration = Duration::from_secs(1);
 
 /// Raw bytes after which a stream starts a new part. Each part costs a commit.
 pub const STREAM_PART_BYTES: u64 = 2 << 20;

@@ -2,6 +2,8 @@
 //! the events to the owner of their site. Start reading at `ingest`.
 
 pub mod accounting;
+pub mod budget;
 pub(crate) mod ingest;
 pub mod quality;
 mod quota;
+pub mod semaphores;

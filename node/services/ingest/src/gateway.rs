@@ -11,18 +11,18 @@
 mod draining;
 mod headers;
 mod reading;
-mod semaphores;
 mod streams;
 
 pub(crate) use draining::DrainGuard;
 pub use draining::{DRAIN_TIMEOUT, DrainTimeout};
-pub use semaphores::Semaphores;
 pub use streams::IngestPosition;
 
 use actors::mailbox::{MessageGuard, Meter};
 use datapath::limits::MAX_RECORD_BYTES;
 use datapath::protocol::message::Durability;
 use datapath::receiver::accounting::{IngestStats, Tally};
+use datapath::receiver::budget::{Reservation, SenderBudget};
+use datapath::receiver::semaphores::Semaphores;
 use datapath::recovery::registers::{self, Registers, WaitFor};
 use datapath::{DataPath, DataPathUnavailable};
 use domain::{IntakeCounts, Text};
@@ -184,6 +184,22 @@ impl Gateway {
         Ok(self.data()?.registers()?)
     }
 
+    /// Returns the share of the node's memory for the records that `source` sends to `site`.
+    pub fn budget_of(&self, source: &str, site: Option<&str>) -> Result<SenderBudget, Error> {
+        Ok(self.data()?.budget_of(source, site)?)
+    }
+
+    /// Waits until `source` may fetch or decompress about `bytes` of records for `site`.
+    pub async fn reserve_text(
+        &self,
+        source: &str,
+        site: Option<&str>,
+        bytes: usize,
+    ) -> Result<Reservation, Error> {
+        let budget = self.budget_of(source, site)?;
+        Ok(budget.reserve_text(bytes).await)
+    }
+
     /// Returns the site of records that name none.
     pub(crate) fn default_site(&self) -> Result<Option<Text>, Error> {
         Ok(self.data()?.default_site()?)
@@ -302,8 +318,7 @@ impl Gateway {
         Ok(outcomes.swap_remove(0))
     }
 
-    /// Decodes the streams piece by piece, so that the events of a large request are never all in
-    /// memory.
+    /// Decodes the streams in portions, each once the node has memory for its events.
     async fn process_streams(
         &self,
         request: PushRequest<'_>,
@@ -324,13 +339,21 @@ impl Gateway {
             readers.push(StreamReader::new(decoder, records, start, request.is_trusted));
         }
 
-        while reading::read_ahead(&mut readers, on_rejection).await {
+        let budget = data.budget_of(request.source, request.site)?;
+        let bytes: usize = streams.iter().map(|(records, _)| records.len()).sum();
+        while !readers.iter().all(StreamReader::is_exhausted) {
+            let _parsing = data.admit(&budget, bytes).await;
+            reading::read_ahead(&mut readers, on_rejection).await;
+
             let received: Vec<_> = readers.iter().filter_map(StreamReader::received).collect();
             if must_analyze {
                 data.receive(request.source, request.site, request.durability, &received).await?;
                 for records in received {
                     self.stats.quality.observe_pushed(request.source, records.batches);
                 }
+            }
+            for reader in &mut readers {
+                reader.drop_portion();
             }
         }
 

@@ -326,6 +326,8 @@ async fn analyze(
     cursors: &Cursors,
     sink: Sink<'_>,
 ) -> Result<Cursors, String> {
+    let _memory = sink.reserve(fetched.values().map(Bytes::len).sum()).await?;
+
     let share = ENOUGH_BYTES / fetched.len().max(1);
     let mut decoded = Vec::new();
     for (partition, response) in fetched {

@@ -13,6 +13,7 @@ use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
 use actors::service::Service;
 use datapath::protocol::message::Durability;
+use datapath::receiver::budget::Reservation;
 use datapath::recovery::registers::WaitFor;
 use domain::{Text, lock};
 use host::timezone::Timezone;
@@ -35,6 +36,9 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
 /// A source may be out of the configuration for a long time, and must then resume.
 const CHECKPOINT_LIFETIME: Duration = Duration::from_secs(10 * 365 * 24 * 3_600);
+
+/// The usual size of logs relative to their compressed form.
+const COMPRESSION_RATIO: usize = 10;
 
 /// A source of logs that is read by polling.
 pub trait PolledSource: Send + 'static {
@@ -68,6 +72,13 @@ pub struct Sink<'a> {
 }
 
 impl Sink<'_> {
+    /// Waits until the node has memory to decompress `bytes` of the source.
+    pub async fn reserve(self, bytes: usize) -> Result<Reservation, String> {
+        let PollerDeps { gateway, source, .. } = self.deps;
+        let reserved = gateway.reserve_text(source, self.site, bytes * COMPRESSION_RATIO).await;
+        reserved.map_err(|error| format!("analysis is delayed: {error}"))
+    }
+
     /// Returns once the records of each stream, which start at its position, have durable verdicts.
     pub async fn analyze(self, streams: &[(&[u8], IngestPosition)]) -> Result<(), String> {
         let PollerDeps { gateway, source, timezone, .. } = self.deps;

@@ -277,6 +277,9 @@ async fn read_object(
     object: &StoredObject,
     sink: Sink<'_>,
 ) -> Result<bool, String> {
+    // A larger object is skipped.
+    let size = if object.size <= MAX_OBJECT_BYTES { object.size as usize } else { 0 };
+    let mut memory = sink.reserve(size).await?;
     let Some(log) = download(bucket, object, &sink.deps.source).await? else {
         sink.report(&format!(
             "access to {} is denied; check s3:GetObject, its KMS key and its storage class",
@@ -285,6 +288,7 @@ async fn read_object(
         return Ok(false);
     };
 
+    memory.shrink_to(log.records.len());
     if !log.records.is_empty() {
         sink.analyze(&[(&log.records, log.position)]).await?;
     }

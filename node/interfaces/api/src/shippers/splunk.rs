@@ -132,13 +132,13 @@ pub async fn adapt(request: Request, next: Next) -> Response {
 )]
 pub async fn collect(query: Query<HecQuery>, headers: HeaderMap, mut upload: Upload) -> HecResult {
     let invalid = upload.convert(|body| Ok(hec::to_lines(body))).await?;
-    analyze(&upload, invalid, query.channel(&headers)).await
+    analyze(&mut upload, invalid, query.channel(&headers)).await
 }
 
 /// Analyzes the records, and counts the `invalid` envelopes that their conversion left out. The
 /// request is refused only if it has no valid event, because shippers drop a refused batch.
 async fn analyze(
-    upload: &Upload,
+    upload: &mut Upload,
     invalid: Option<InvalidEnvelopes>,
     channel: Option<&str>,
 ) -> HecResult {
@@ -209,7 +209,7 @@ pub async fn collect_raw(
         let wrap = move |body: &[u8]| hec::with_host(body, &host).map_err(too_many_records);
         upload.convert(move |body| Ok((wrap(body)?, ()))).await?;
     }
-    analyze(&upload, None, query.channel(&headers)).await
+    analyze(&mut upload, None, query.channel(&headers)).await
 }
 
 /// A query for acknowledgements.

@@ -34,6 +34,9 @@ const MAX_BACKOFF: Duration = Duration::from_mins(10);
 /// The time for which a message that cannot be read counts as a problem. It returns sooner.
 const UNREAD_MESSAGE_TIME: Duration = Duration::from_mins(10);
 
+/// The bytes of records that one round reads.
+const ROUND_BYTES: usize = 32 << 20;
+
 pub enum CollectorMessage {
     Poll,
     /// A test has ended, after which an administrator expects no further wait.
@@ -203,6 +206,10 @@ impl CollectorActor {
 
         let delivery =
             Delivery { collectors: &self.collectors, lease, source: self.config.source() };
+        let gateway = &self.collectors.deps.gateway;
+        let memory = gateway.reserve_text(&delivery.source, Some(&lease.site), ROUND_BYTES).await;
+        let _memory = memory.map_err(DeliveryError::from)?;
+
         let before = oldest_position(journal);
         let has_more = match (reader, self.config.spec.service.driver()) {
             (Reader::Api(reader), Driver::Api(api)) => {

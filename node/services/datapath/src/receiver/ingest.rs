@@ -274,6 +274,14 @@ impl Ingest {
         self.choose_site(choice.cloned()).map(|choice| choice.site).unwrap_or_default()
     }
 
+    /// Runs a step for which a request waits. The archive takes a slow one as a sign of overload.
+    pub async fn watch_load<T>(&self, step: impl Future<Output = T>) -> T {
+        match &self.archive {
+            Some(archive) => archive.watch_load(step).await,
+            None => step.await,
+        }
+    }
+
     /// Archives records whose analysis is separate. Returns the reason if they must be sent again.
     async fn archive_only(
         &self,

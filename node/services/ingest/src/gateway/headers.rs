@@ -4,7 +4,7 @@
 //! source's headers are in one *register*, a small value that is replicated to the other nodes.
 //! Registers are read by prefix, so reading a full name gives a list of at most one value.
 
-use super::Semaphores;
+use datapath::receiver::semaphores::Semaphores;
 use datapath::recovery::registers::{Error, Registers, WaitFor};
 use domain::lock;
 use parsers::SenderHeaders;

@@ -30,16 +30,9 @@ pub(super) struct StreamReader<'a> {
     kinds: UntypedCounts,
 }
 
-/// Replaces the readers' portions with as many batches as the data path takes at once, always from
-/// the stream that is furthest behind in time. Returns false if there are none left.
-pub(super) async fn read_ahead(
-    readers: &mut [StreamReader<'_>],
-    on_rejection: OnRejection<'_>,
-) -> bool {
-    for reader in &mut *readers {
-        reader.batches.clear();
-    }
-
+/// Fills the readers' portions with as many batches as the data path takes at once, always from the
+/// stream that is furthest behind in time.
+pub(super) async fn read_ahead(readers: &mut [StreamReader<'_>], on_rejection: OnRejection<'_>) {
     let mut weight = 0;
     while weight < MAX_APPEND_WEIGHT {
         let unfinished = readers.iter_mut().filter(|reader| !reader.is_exhausted);
@@ -50,7 +43,6 @@ pub(super) async fn read_ahead(
     for reader in readers.iter_mut().filter(|reader| !reader.batches.is_empty()) {
         reader.notes = reader.decoder.take_notes().shifted(reader.start.offset);
     }
-    readers.iter().any(|reader| !reader.batches.is_empty())
 }
 
 impl<'a> StreamReader<'a> {
@@ -127,6 +119,15 @@ impl<'a> StreamReader<'a> {
             self.tally.reject((&error).into(), 1, || error.to_string());
             on_rejection(line, &error);
         }
+    }
+
+    pub const fn is_exhausted(&self) -> bool {
+        self.is_exhausted
+    }
+
+    pub fn drop_portion(&mut self) {
+        self.batches.clear();
+        self.notes = RecordNotes::default();
     }
 
     /// Returns the current portion, unless it is empty.

@@ -3,7 +3,7 @@
 //! The queue itself is the cursor: a message is deleted once its objects have durable verdicts.
 //! Each object is a stream of its own, so one that is announced twice counts once.
 
-use super::{Delivery, RoundError};
+use super::{Delivery, ROUND_BYTES, RoundError};
 use crate::config::CollectorSpec;
 use crate::error::FetchError;
 use crate::services::sqs::{Announcement, SqsSettings, announcements};
@@ -20,9 +20,8 @@ use std::time::Duration;
 /// The most messages of one request to SQS.
 const MESSAGES_PER_CALL: usize = 10;
 
-/// A round merges the objects of this many messages by time, unless they have this much text.
+/// A round merges the objects of this many messages by time, unless they fill it sooner.
 const MAX_ROUND_MESSAGES: usize = 100;
-const ENOUGH_BYTES: usize = 32 << 20;
 
 /// The time for which SQS waits for a message, in seconds. Without any, it asks only some of its
 /// servers, and may miss messages.
@@ -86,7 +85,7 @@ impl QueueReader {
         let mut received = 0;
         while round.has_more
             && received < MAX_ROUND_MESSAGES
-            && objects.iter().map(|object| object.records.len()).sum::<usize>() < ENOUGH_BYTES
+            && objects.iter().map(|object| object.records.len()).sum::<usize>() < ROUND_BYTES
         {
             let messages = self.receive(MESSAGES_PER_CALL, VISIBILITY_SECS).await?;
             round.has_more = !messages.is_empty();

@@ -4,7 +4,7 @@
 //! a slice are sorted across the logs before they are analyzed. Every pass reads the usual delay of
 //! the service again. A *sweep* is a pass that goes back by the longest delay instead.
 
-use super::{Delivery, Failures, RoundError};
+use super::{Delivery, Failures, ROUND_BYTES, RoundError};
 use crate::error::FetchError;
 use crate::journal::{Journal, Pending, Slot};
 use crate::services::session::Session;
@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 /// The bytes of new records that a slice may hold. A larger one is halved.
-const MAX_SLICE_BYTES: usize = 32 << 20;
+const MAX_SLICE_BYTES: usize = ROUND_BYTES;
 
 /// The range of a slice's length, in seconds. Microsoft 365 allows no more than a day.
 const MIN_SLICE_SECS: f64 = 1.0;

@@ -17,19 +17,18 @@ mod decoding;
 
 use super::{Ingest, check_names};
 use crate::limits::{
-    APPEND_TIMEOUT, CHUNK_BYTES, MAX_STREAM_PARTS, MAX_STREAMS, MIN_STREAM_QUOTA,
-    STREAM_IDLE_TIMEOUT,
+    APPEND_TIMEOUT, CHUNK_BYTES, MAX_STREAM_PARTS, MIN_STREAM_QUOTA, STREAM_IDLE_TIMEOUT,
 };
 use crate::protocol::message::{
     DataResponse, SiteChoice, StreamChunk, StreamProgress, StreamStart,
 };
+use crate::receiver::budget::{Reservation, SenderBudget};
 use analysis::{Destination, PartQueue};
 use decoding::StreamDecoder;
 use domain::lock;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
@@ -37,7 +36,7 @@ struct Stream {
     destination: Arc<Destination>,
     decoder: StreamDecoder,
     parts: PartQueue,
-    _slot: OwnedSemaphorePermit,
+    _slot: Reservation,
 }
 
 /// A stream between two requests.
@@ -48,22 +47,11 @@ struct IdleStream {
 }
 
 /// The open streams of a node. A request takes its stream out, so a cancelled one closes it.
+#[derive(Default)]
 pub struct Streams {
     idle: Arc<Mutex<BTreeMap<u64, IdleStream>>>,
-    slots: Arc<Semaphore>,
     next_id: AtomicU64,
     abandoned_records: Arc<AtomicU64>,
-}
-
-impl Default for Streams {
-    fn default() -> Self {
-        Self {
-            idle: Arc::default(),
-            slots: Arc::new(Semaphore::new(MAX_STREAMS)),
-            next_id: AtomicU64::new(0),
-            abandoned_records: Arc::default(),
-        }
-    }
 }
 
 impl Streams {
@@ -105,6 +93,7 @@ impl Ingest {
     pub async fn open_stream(
         &self,
         sender: String,
+        budget: &SenderBudget,
         site: Option<SiteChoice>,
         start: StreamStart,
     ) -> DataResponse {
@@ -128,7 +117,7 @@ impl Ingest {
             Ok(None) => return DataResponse::Refused("other nodes analyze this site".into()),
             Err(reason) => return DataResponse::Retry(reason),
         };
-        let Ok(slot) = Arc::clone(&self.streams.slots).try_acquire_owned() else {
+        let Some(slot) = budget.try_open_stream() else {
             return DataResponse::Refused("this node has too many streams".into());
         };
 
@@ -187,7 +176,7 @@ impl Ingest {
             // The archive takes a slow analysis as a sign of overload. It times only the oldest
             // part, because the others also wait for their own stream.
             let analysis = timeout(APPEND_TIMEOUT, parts.wait());
-            let _is_slow = self.archive_during(Some(&destination.site), &[], analysis).await;
+            let _is_slow = self.watch_load(analysis).await;
         }
 
         let Destination { sender, source, site, .. } = &**destination;

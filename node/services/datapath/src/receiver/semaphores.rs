@@ -16,9 +16,20 @@ impl Semaphores {
         Self { permits, live: Mutex::new(BTreeMap::new()) }
     }
 
+    /// Waits for `count` permits, or for all if there are fewer.
     #[expect(clippy::expect_used, reason = "the semaphores are private and never closed")]
-    pub async fn acquire(&self, name: &str, count: u32) -> OwnedSemaphorePermit {
-        self.get(name).acquire_many_owned(count).await.expect("the semaphore is never closed")
+    pub async fn acquire(&self, name: &str, count: usize) -> OwnedSemaphorePermit {
+        let acquired = self.get(name).acquire_many_owned(self.clamp(count)).await;
+        acquired.expect("the semaphore is never closed")
+    }
+
+    /// Like [`Self::acquire`], but returns `None` instead of waiting.
+    pub fn try_acquire(&self, name: &str, count: usize) -> Option<OwnedSemaphorePermit> {
+        self.get(name).try_acquire_many_owned(self.clamp(count)).ok()
+    }
+
+    fn clamp(&self, count: usize) -> u32 {
+        u32::try_from(count.min(self.permits)).unwrap_or(u32::MAX)
     }
 
     fn get(&self, name: &str) -> Arc<Semaphore> {
