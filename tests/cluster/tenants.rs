@@ -53,14 +53,14 @@ fn tenants_certificate_is_refused_for_the_default_tenant() {
 #[test]
 fn provider_sees_the_losses_of_a_tenant() {
     let cluster = start();
-    let archive = cluster.dir().join("watchfire-cluster/eu-1/tenants/acme/archive");
-    until("a file is in the way of the archive", || {
-        fs::remove_dir_all(&archive).and_then(|()| fs::write(&archive, "")).ok()
-    });
-
+    cluster.run("tenants set acme --archive-gb 0.000001");
     cluster.run("--tenant acme send auth.log --year 2026");
 
-    let expected = "tenant acme: records that were analyzed but could not be archived: 60";
+    // A restart seals the journal, which then exceeds the quota.
+    cluster.nodes.restart("eu-1");
+
+    let expected = "tenant acme: archived records deleted before their retention ended or before \
+                    their upload: 60";
     until("the provider is warned", || warnings(cluster.dir()).contains(expected).then_some(()));
     let metrics = metrics(cluster.port, &cluster.auth);
     assert!(value(&metrics, "watchfire_tenant_warnings{tenant=\"acme\"}") >= Some(1.0));

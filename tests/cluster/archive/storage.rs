@@ -2,7 +2,7 @@
 
 use crate::os::thread;
 use crate::support::cluster::Cluster;
-use crate::support::command::run;
+use crate::support::command::{run, try_run};
 use crate::support::http::{loss_count, metrics};
 use crate::support::logs::{failure, log_cleared};
 use crate::support::nodes::Layout;
@@ -133,14 +133,13 @@ fn detection_continues_when_the_archive_fails() {
     let region = start_region(1, "[archive]\npath = \"eu-1.toml/archive\"\n");
     let dir = region.dir();
     fs::write(dir.join("auth.log"), guesses(0, 200)).unwrap();
-    region.run("send auth.log");
+    let refusal = try_run(dir, &["send", "auth.log", "--timeout", "5s"]).unwrap_err();
+    assert!(refusal.contains("the archive cannot store the records"), "{refusal}");
+
     settle(dir);
     assert!(!findings(dir, &[]).is_empty());
     let warnings = warnings(dir);
-    for expected in ["archive cannot store records", "could not be archived"] {
-        assert!(warnings.contains(expected), "{warnings}");
-    }
-    assert_eq!(search(dir, "*", &[])["missing"][0]["node"], "eu-1");
+    assert!(warnings.contains("archive cannot store records"), "{warnings}");
 }
 
 #[test]

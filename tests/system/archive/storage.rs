@@ -1,16 +1,21 @@
 //! Tests the archive on a file system that fills up.
 
 use crate::storage_faults::SmallDisk;
-use crate::support::command::{ChildGuard, run, run_ok};
+use crate::support::command::{ChildGuard, run, run_ok, try_run};
+use crate::support::ports::reserve_ports;
 use crate::support::queries::{findings, warnings};
-use crate::support::scenarios::archive::{assert_records, search, send_attack, start_region};
+use crate::support::scenarios::archive::{
+    assert_records, complete_search, send_attack, start_region,
+};
 use crate::support::scenarios::archive_storage::guesses;
 use crate::support::wait::{settle, until};
 use std::fs;
+use std::io::Write as _;
+use std::net::TcpStream;
 use std::process::Stdio;
 
 #[test]
-fn full_disk_pauses_only_the_archive() {
+fn full_disk_keeps_detecting_and_the_sender_keeps_its_records() {
     let region = start_region(1, "[archive]\npath = \"../small\"\n");
     let dir = &region.dir().to_owned();
     region.nodes.kill("eu-1");
@@ -19,18 +24,20 @@ fn full_disk_pauses_only_the_archive() {
     node.args(["node", "--config", "watchfire-cluster/eu-1.toml"]).stdout(Stdio::null());
     let _node = ChildGuard(node.spawn().unwrap());
     run_ok(disk.inside("dd").args(["if=/dev/zero", "of=small/fill", "bs=64k", "count=120"]));
-    fs::write(dir.join("first.log"), guesses(0, 200)).unwrap();
-    region.run("send first.log");
     settle(dir);
-    assert!(!findings(dir, &[]).is_empty());
+    fs::write(dir.join("first.log"), guesses(0, 200)).unwrap();
+    let refusal = try_run(dir, &["send", "first.log", "--timeout", "5s"]).unwrap_err();
+    assert!(refusal.contains("free some space"), "{refusal}");
+    settle(dir);
+    let found = findings(dir, &[]);
+    assert!(!found.is_empty());
     assert!(warnings(dir).contains("free some space"));
 
     run_ok(disk.inside("rm").arg("small/fill"));
-    fs::write(dir.join("second.log"), guesses(600, 50)).unwrap();
-    region.run("send second.log");
-    assert_records(dir, 50);
-    let gap = &search(dir, "*", &[])["missing"][0];
-    assert_eq!([&gap["from"], &gap["to"]], ["2026-01-05T08:00:00Z", "2026-01-05T08:03:19Z"]);
+    region.run("send first.log");
+    assert_records(dir, 200);
+    complete_search(dir, "*", &[]);
+    assert_eq!(findings(dir, &[])[0]["verdicts"], found[0]["verdicts"]);
 }
 
 #[test]
@@ -39,14 +46,21 @@ fn gap_survives_a_restart_although_the_history_cannot_be_written() {
     cluster.nodes.kill("eu-1");
     let archive = cluster.dir().join("small");
     let disk = SmallDisk::mount(&archive, "1m");
-    let tables = format!("[archive]\npath = {:?}", disk.path_from_outside(&archive));
+    let syslog = format!("127.0.0.1:{}", reserve_ports());
+    let path = disk.path_from_outside(&archive);
+    let tables = format!("[archive]\npath = {path:?}\n[[syslog]]\nlisten = '{syslog}'\n");
     cluster.nodes.configure("eu-1", &tables);
     cluster.nodes.start("eu-1");
     cluster.settle();
     send_attack(&cluster);
 
     fs::write(disk.path_from_outside(&archive).join("fill"), vec![1; 1 << 20]).unwrap_err();
-    cluster.attack("web9");
+    TcpStream::connect(&syslog).unwrap().write_all(guesses(0, 1).as_bytes()).unwrap();
+    let marker = || {
+        let mut names = fs::read_dir(&path).unwrap().map(|file| file.unwrap().path());
+        names.find(|name| name.extension().is_some_and(|own| own == "gap"))
+    };
+    until("the gap is marked", || marker().filter(|name| !name.ends_with("none.gap")));
     cluster.nodes.restart("eu-1");
 
     until("the search names the gap", || {

@@ -227,6 +227,7 @@ impl Upload {
             timezone,
             is_live: false,
             is_trusted: true,
+            can_retry: true,
             durability,
             wants_scores: self.wants_scores,
         };

@@ -2,14 +2,17 @@
 //!
 //! Records are encoded as *frames*, which the *writer* actor appends to a journal. A request
 //! normally waits for that. After one timeout the writer counts as *stalled*, and requests do not
-//! wait until it has written again. Lost frames leave a *gap*, a time range that searches report as
-//! incomplete.
+//! wait until it has written again.
+//!
+//! Records that cannot be stored are still analyzed. A sender that can retry is then refused, and
+//! keeps them. Those of other senders leave a *gap*, a time range that searches call incomplete.
 
 use crate::Archive;
 use crate::frame::{self, Frame, JournalKind, Received, Version};
 use crate::message::{ArchiveRequest, ArchiveResponse};
 use crate::writer::{Append, Message};
 use cluster::rpc;
+use domain::lock;
 use search::{TimeRange, source_key};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -22,6 +25,36 @@ const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The pause before frames are offered again to a writer that is restarting.
 const RESTART_DELAY: Duration = Duration::from_millis(20);
 const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The time after a refusal in which its retry may arrive. Shippers back off for a few minutes.
+const RETRY_PERIOD: Duration = Duration::from_mins(10);
+
+/// The start of the message of [`StoreError::Refused`], by which remote senders recognize it.
+pub const CANNOT_STORE: &str = "the archive cannot store the records";
+
+const STALLED: &str = "its writer is stopped or its disk is too slow";
+
+/// The reason why records are not in the archive.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum StoreError {
+    /// The archive is full, or its disk has failed.
+    #[error("{CANNOT_STORE}: {reason}")]
+    Refused { reason: String },
+    #[error("the node that archives site {site} is unreachable")]
+    Unreachable { site: String },
+}
+
+/// Frames that no node has accepted.
+struct Unstored {
+    frames: Vec<Frame>,
+    error: StoreError,
+}
+
+/// The result of a request's analysis, and whether its records may be acknowledged.
+pub struct Intake<T> {
+    pub analyzed: T,
+    pub stored: Result<(), StoreError>,
+}
 
 /// The node that stores the records of a site.
 enum Destination {
@@ -43,36 +76,52 @@ impl Archive {
         self.deps.config.is_low_priority(sender)
     }
 
-    /// Runs the `analysis` of the records of `site`, and returns when they are also stored.
+    /// Runs the `analysis` of the records of `site`, and returns when they are also stored. If that
+    /// fails, they count as lost unless their sender `can_retry`.
     pub async fn store_during<T, E>(
         &self,
         site: &str,
         received: &[Received<'_>],
+        can_retry: bool,
         analysis: impl Future<Output = Result<T, E>>,
-    ) -> Result<T, E> {
+    ) -> Result<Intake<T>, E> {
         if !self.is_enabled() {
-            return analysis.await;
+            return Ok(Intake { analyzed: analysis.await?, stored: Ok(()) });
         }
 
         let analysis = self.watch_load(analysis);
         let storing = async { self.store(site, self.encode(site, received)).await };
         let (analyzed, stored) = tokio::join!(biased; analysis, storing);
+        // If the analysis has failed, nothing is lost, because the caller repeats it.
+        let analyzed = analyzed?;
 
-        // Try storing once more, since the site may have found an owner during the analysis. If the
-        // analysis failed, nothing is lost, because the sender retries.
-        if analyzed.is_ok()
-            && let Err(frames) = stored
-            && let Err(frames) = self.store(site, frames).await
-        {
-            self.catalog.record_loss(&frames);
-        }
-        analyzed
+        let stored = match stored {
+            // The site may have found an owner during the analysis.
+            Err(Unstored { frames, error: StoreError::Unreachable { .. } }) => {
+                self.store(site, frames).await
+            }
+            stored => stored,
+        };
+        let stored = match stored {
+            Ok(()) => Ok(()),
+            Err(Unstored { error, .. }) if can_retry => {
+                *lock(&self.refused_at) = Some(self.deps.clock.now());
+                Err(error)
+            }
+            Err(Unstored { frames, .. }) => {
+                self.catalog.record_loss(&frames);
+                Ok(())
+            }
+        };
+        Ok(Intake { analyzed, stored })
     }
 
-    /// Stores the records of `site`. Returns `false` if their node is unreachable, in which case
-    /// the caller must have them sent again.
-    pub async fn try_store(&self, site: &str, received: &[Received<'_>]) -> bool {
-        !self.is_enabled() || self.store(site, self.encode(site, received)).await.is_ok()
+    /// Stores the records of `site`. After an error, the caller must have them sent again.
+    pub async fn try_store(&self, site: &str, received: &[Received<'_>]) -> Result<(), StoreError> {
+        if !self.is_enabled() {
+            return Ok(());
+        }
+        self.store(site, self.encode(site, received)).await.map_err(|unstored| unstored.error)
     }
 
     /// Stores records for later analysis if the node is overloaded and the source `sender` has a
@@ -89,10 +138,19 @@ impl Archive {
             return is_pending;
         }
 
-        self.load.is_overloaded(self.deps.clock.now())
+        // Refused records were analyzed without being stored, so nothing identifies their retry.
+        let now = self.deps.clock.now();
+        let may_be_retry = lock(&self.refused_at).is_some_and(|at| now < at + RETRY_PERIOD);
+
+        let is_due = self.load.is_overloaded(now)
+            && !may_be_retry
             && !self.is_stalled.load(Ordering::Relaxed)
-            && matches!(self.destination(site), Destination::Here)
-            && self.append(self.encode(site, &[received]), JournalKind::Deferred).await
+            && matches!(self.destination(site), Destination::Here);
+        if !is_due {
+            return false;
+        }
+        let frames = self.encode(site, &[received]).into();
+        self.append(&frames, JournalKind::Deferred).await.is_ok()
     }
 
     fn encode(&self, site: &str, received: &[Received<'_>]) -> Vec<Frame> {
@@ -121,73 +179,93 @@ impl Archive {
         }
     }
 
-    /// Returns the frames that no node has accepted.
-    async fn store(&self, site: &str, mut frames: Vec<Frame>) -> Result<(), Vec<Frame>> {
+    async fn store(&self, site: &str, mut frames: Vec<Frame>) -> Result<(), Unstored> {
         if frames.is_empty() {
             return Ok(());
         }
 
+        let unreachable = || StoreError::Unreachable { site: site.to_owned() };
         let address = match self.destination(site) {
             Destination::Here => {
-                self.append(frames, JournalKind::Analyzed).await;
-                return Ok(());
+                let frames = frames.into();
+                let appended = self.append(&frames, JournalKind::Analyzed).await;
+                return appended.map_err(|reason| Unstored {
+                    frames: frames.to_vec(),
+                    error: StoreError::Refused { reason },
+                });
             }
             Destination::Owner(address) => address,
-            Destination::Unknown => return Err(frames),
+            Destination::Unknown => return Err(Unstored { frames, error: unreachable() }),
         };
 
         while let Some(frame) = frames.last() {
             let request = ArchiveRequest::Append(frame.clone());
             let call = rpc::call::<Self>(&self.deps.transport, &address, &request, FORWARD_TIMEOUT);
-            if !matches!(call.await, Ok(ArchiveResponse::Accepted)) {
-                return Err(frames);
-            }
-            frames.pop();
+            let error = match call.await {
+                Ok(ArchiveResponse::Accepted) => {
+                    frames.pop();
+                    continue;
+                }
+                Err(rpc::Error::Rejected(reason)) => StoreError::Refused { reason },
+                _ => unreachable(),
+            };
+            return Err(Unstored { frames, error });
         }
         Ok(())
     }
 
-    /// Returns whether the frames are durable. Their loss is counted, unless they were deferred.
-    pub(crate) async fn append(&self, frames: Vec<Frame>, kind: JournalKind) -> bool {
-        let frames: Arc<[Frame]> = frames.into();
+    /// Returns once the frames are durable, or a stalled writer has taken them over.
+    pub(crate) async fn append(
+        &self,
+        frames: &Arc<[Frame]>,
+        kind: JournalKind,
+    ) -> Result<(), String> {
         let is_stalled = self.is_stalled.load(Ordering::Relaxed);
         let time_limit = if is_stalled { Duration::ZERO } else { WRITE_TIMEOUT };
 
-        let mut is_queued = false;
+        // Holds the receiver of the result while the writer has the frames.
+        let mut queued: Option<oneshot::Receiver<Result<(), String>>> = None;
         let written = async {
             loop {
-                let (reply, is_durable) = oneshot::channel();
-                let _token = Arc::clone(&self.queued);
-                let append = Append { frames: Arc::clone(&frames), kind, reply, _token };
-                is_queued = self.appends.acquire().await.send(Message::Append(append)).is_ok();
-                if is_queued && let Ok(is_durable) = is_durable.await {
-                    return is_durable;
+                let (reply, result) = oneshot::channel();
+                let token = Arc::clone(&self.queued);
+                let append = Append { frames: Arc::clone(frames), kind, reply, token };
+                let is_sent = self.appends.acquire().await.send(Message::Append(append)).is_ok();
+                if is_sent && let Ok(result) = queued.insert(result).await {
+                    return result;
                 }
 
                 // The writer is restarting. If it has written the frames after all, searches
                 // ignore the second copy of their range.
-                is_queued = false;
+                queued = None;
                 if kind == JournalKind::Deferred {
-                    return false;
+                    return Err(STALLED.to_owned());
                 }
                 sleep(RESTART_DELAY).await;
             }
         };
-        if let Ok(is_durable) = timeout(time_limit, written).await {
-            return is_durable;
+        if let Ok(result) = timeout(time_limit, written).await {
+            return result;
         }
 
-        self.is_stalled.store(true, Ordering::Relaxed);
-        let reason =
-            "its writer is stopped or its disk is too slow, so requests do not wait for it";
-        self.catalog.report::<()>("store records", &Err(reason.into()));
-        match frames.iter().map(|frame| frame.header.times).reduce(TimeRange::hull) {
-            // The caller analyzes and stores the records that it could not defer.
-            _ if kind == JournalKind::Deferred => {}
-            // The writer has the frames, and may still write them.
-            Some(times) if is_queued => self.catalog.add_unwritten(times),
-            _ => self.catalog.record_loss(&frames),
+        if let Some(receiver) = &mut queued {
+            // From here on, the writer counts the frames as lost if it fails.
+            receiver.close();
+            if let Ok(result) = receiver.try_recv() {
+                return result;
+            }
         }
-        false
+        self.is_stalled.store(true, Ordering::Relaxed);
+        let problem = format!("{STALLED}, so requests do not wait for it");
+        self.catalog.report::<()>("store records", &Err(problem));
+
+        // The caller analyzes and stores the records that it could not defer.
+        if queued.is_none() || kind == JournalKind::Deferred {
+            return Err(STALLED.to_owned());
+        }
+        if let Some(times) = frames.iter().map(|frame| frame.header.times).reduce(TimeRange::hull) {
+            self.catalog.add_unwritten(times);
+        }
+        Ok(())
     }
 }

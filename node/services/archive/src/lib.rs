@@ -7,8 +7,8 @@
 //!
 //! A journal and the segment that it becomes have the same ID, and both can be searched. Each
 //! segment describes itself in its footer, and each node keeps an inventory of all nodes' segments,
-//! to repair copies and to name losses. A failure of the archive is reported and counted, but never
-//! delays detection for long.
+//! to repair copies and to name losses. While the archive is full or fails, records are still
+//! analyzed, but not acknowledged.
 //!
 //! The query language and the results are in `search`. Start with [`Archive`] and `intake`.
 
@@ -38,6 +38,7 @@ pub use adapters::aws;
 pub use adapters::bucket::{Bucket, BucketError, Download, Lookup, MAX_OBJECT_BYTES, StoredObject};
 pub use config::{ArchiveConfig, ArchiveConfigError, BucketConfig, MAX_SEAL_MB};
 pub use frame::{PositionedBatch, Received};
+pub use intake::{CANNOT_STORE, Intake, StoreError};
 pub use maintenance::{AnalysisError, Analyzer};
 pub use personal::ErasureSample;
 pub use segment::partition::PartitionColumns;
@@ -56,6 +57,7 @@ use rules::RuleSet;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 use tokio::sync::Semaphore;
 
 /// Requests that wait for the writer. Each holds at most a few megabytes.
@@ -117,10 +119,12 @@ pub struct Archive {
     appends: CreditedRef<writer::Message>,
     /// Set while the writer is too slow for requests to wait for it.
     is_stalled: AtomicBool,
+    /// The time at which a sender was last told to send its records again.
+    refused_at: Mutex<Option<Duration>>,
     /// Set while the node may not know all erasures.
     are_searches_suspended: AtomicBool,
-    /// Each append holds a clone until the writer takes it, so the strong count is one more than
-    /// the number of waiting appends.
+    /// Each append holds a clone until it is written, so the strong count is one more than the
+    /// number of waiting appends.
     queued: Arc<()>,
     load: load::Load,
     scans: Arc<Semaphore>,
@@ -145,6 +149,7 @@ impl Archive {
             appends: inbox.credited(MAX_QUEUED_APPENDS),
             inbox,
             is_stalled: AtomicBool::new(false),
+            refused_at: Mutex::default(),
             are_searches_suspended: AtomicBool::new(false),
             queued: Arc::default(),
             load: load::Load::default(),

@@ -163,6 +163,7 @@ impl Archive {
             let expiry = config.expiry(now, catalog.policy_days());
             let max_bytes = quota.unwrap_or(config.max_bytes(disk));
             catalog.retain(expiry, max_bytes)?;
+            let _reported = catalog.check_room();
 
             // On this actor, because retention must not delete a segment that is being rewritten.
             let sealed = catalog.seal_next();

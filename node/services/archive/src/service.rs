@@ -102,10 +102,8 @@ impl Archive {
                 self.check_open().map(|()| ArchiveResponse::Records(self.records_without_copy()))
             }
             ArchiveRequest::Append(frame) => {
-                // A failed write is still accepted: this node reports the loss, and the sender has
-                // nowhere else to store the frame.
                 if self.is_enabled() {
-                    self.append(vec![frame], JournalKind::Analyzed).await;
+                    self.append(&Arc::from([frame]), JournalKind::Analyzed).await?;
                 }
                 Ok(ArchiveResponse::Accepted)
             }

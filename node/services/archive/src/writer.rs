@@ -16,10 +16,10 @@ pub(crate) struct Append {
     /// The request keeps them too, in case the writer restarts.
     pub frames: Arc<[Frame]>,
     pub kind: JournalKind,
-    /// Receives whether the frames are durable.
-    pub reply: oneshot::Sender<bool>,
+    /// Receives the reason if the frames are not durable.
+    pub reply: oneshot::Sender<Result<(), String>>,
     /// A clone of [`Archive::queued`], whose reference count tracks the waiting appends.
-    pub _token: Arc<()>,
+    pub token: Arc<()>,
 }
 
 pub(crate) enum Message {
@@ -47,16 +47,11 @@ impl Writer {
     /// Writes the waiting appends for one of the two journals, with a single sync. Records whose
     /// analysis is deferred have a journal of their own.
     async fn flush(&mut self, kind: JournalKind) -> Handled {
-        let mut frames = Vec::new();
-        let mut replies = Vec::new();
-        for append in self.waiting.extract_if(.., |append| append.kind == kind) {
-            // A request that gave up on deferring its records has had them analyzed.
-            if kind == JournalKind::Deferred && append.reply.is_closed() {
-                continue;
-            }
-            frames.extend_from_slice(&append.frames);
-            replies.push(append.reply);
-        }
+        let mut appends: Vec<_> = self.waiting.extract_if(.., |own| own.kind == kind).collect();
+        // A request that gave up on deferring its records has had them analyzed.
+        appends.retain(|append| kind == JournalKind::Analyzed || !append.reply.is_closed());
+        let frames: Vec<Frame> =
+            appends.iter().flat_map(|append| append.frames.iter().cloned()).collect();
         if frames.is_empty() {
             return Ok(());
         }
@@ -66,16 +61,25 @@ impl Writer {
 
         let archive = Arc::clone(&self.archive);
         let write = move || {
-            let result = archive.catalog.append(&frames, kind, archive.deps.clock.wall());
-            archive.catalog.report("store records", &result);
+            let catalog = &archive.catalog;
+            let room = catalog.check_room();
+            let written = match room {
+                Ok(()) => catalog.append(&frames, kind, archive.deps.clock.wall()),
+                // The lack of room has its own warning.
+                Err(_) => Ok(()),
+            };
+            catalog.report("store records", &written);
             archive.is_stalled.store(false, Ordering::Relaxed);
-            // Records that cannot be deferred are offered again when they are analyzed.
-            if result.is_err() && kind == JournalKind::Analyzed {
-                archive.catalog.record_loss(&frames);
-                archive.catalog.update_gap_marker();
-            }
-            for reply in replies {
-                let _gave_up = reply.send(result.is_ok());
+
+            let result = room.and(written);
+            for Append { frames, reply, token, .. } in appends {
+                drop(token);
+                // A request that has stopped waiting may have been acknowledged.
+                let is_unheard = reply.send(result.clone()).is_err();
+                if is_unheard && result.is_err() && kind == JournalKind::Analyzed {
+                    catalog.record_loss(&frames);
+                    catalog.update_gap_marker();
+                }
             }
         };
         Ok(platform::task::spawn_blocking(write).await?)

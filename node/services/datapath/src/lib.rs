@@ -39,7 +39,7 @@ use actors::observe::Directory;
 use actors::ports::ThreadMode;
 use actors::response::forecaster::ForecasterMessage;
 use actors::service::Service;
-use archive::{Archive, PositionedBatch, Received};
+use archive::{Archive, PositionedBatch, Received, StoreError};
 use cluster::BoxFuture;
 use cluster::replication::Replication;
 use cluster::topology::ClusterView;
@@ -232,13 +232,16 @@ impl DataPath {
 
     /// Archives and analyzes the records that `sender` has pushed. Under overload, those of a
     /// sender with low priority are only archived, and are analyzed later.
+    ///
+    /// Returns the reason if they were analyzed but not archived, and the sender `can_retry`.
     pub async fn receive(
         &self,
         sender: &str,
         site: Option<&str>,
         durability: message::Durability,
+        can_retry: bool,
         streams: &[Received<'_>],
-    ) -> Result<(), DataPathUnavailable> {
+    ) -> Result<Option<StoreError>, DataPathUnavailable> {
         let ingest = &self.running()?.ingest;
         let choice = site.map(message::SiteChoice::new);
         let mut received = Vec::new();
@@ -254,7 +257,7 @@ impl DataPath {
             }
         }
         if received.is_empty() {
-            return Ok(());
+            return Ok(None);
         }
 
         let names: Vec<Text> = received.iter().map(|records| records.source.into()).collect();
@@ -262,7 +265,8 @@ impl DataPath {
             names.iter().zip(received.iter().map(|records| records.batches)).collect();
         let priority = Priority::of_sender(sender, &*ingest.view);
         let analysis = self.analyze(site, priority, durability, &streams);
-        ingest.archive_during(choice.as_ref(), &received, analysis).await
+        let intake = ingest.archive_during(choice.as_ref(), &received, can_retry, analysis).await?;
+        Ok(intake.stored.err())
     }
 
     /// Sends the batches of each stream to the owner of `site` or of this region's site, and waits

@@ -14,7 +14,7 @@ mod streaming;
 pub(crate) use buffer::decoder;
 pub use buffer::{LogBuffer, SendProgress};
 
-use crate::limits::{MAX_CONCURRENT_APPENDS, RETRY_DELAY};
+use crate::limits::{MAX_CONCURRENT_APPENDS, NO_ROOM_DELAY, RETRY_DELAY};
 use crate::protocol::lane::call_encoded;
 use crate::protocol::message::{
     self, AnalyzedRange, AppendOutcome, DataRequest, DataResponse, Durability, RetryCause,
@@ -213,12 +213,10 @@ impl<'a> IngestClient<'a> {
             && let Some(reason) = &outcome.retry_reason
         {
             self.reason.clone_from(reason);
-            self.deadline = match RetryCause::from_wire(reason) {
-                // The node will accept the records eventually, so waiting restarts the timeout.
-                RetryCause::OverQuota => None,
-                RetryCause::Other => Some(deadline),
-            };
-            sleep(RETRY_DELAY).await;
+            let cause = RetryCause::from_wire(reason);
+            // A quota admits the records eventually, so waiting for it restarts the timeout.
+            self.deadline = (cause != RetryCause::OverQuota).then_some(deadline);
+            sleep(if cause == RetryCause::NotArchived { NO_ROOM_DELAY } else { RETRY_DELAY }).await;
         }
         Ok(outcome)
     }
@@ -257,6 +255,7 @@ impl<'a> IngestClient<'a> {
                     reason
                 }
             };
+            failed |= RetryCause::from_wire(&reason) == RetryCause::NotArchived;
             logs[index].sent.retries += 1;
             outcome.retry_reason = Some(reason);
         }

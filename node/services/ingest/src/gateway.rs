@@ -18,6 +18,7 @@ pub use draining::{DRAIN_TIMEOUT, DrainTimeout};
 pub use streams::IngestPosition;
 
 use actors::mailbox::{MessageGuard, Meter};
+use archive::StoreError;
 use datapath::limits::MAX_RECORD_BYTES;
 use datapath::protocol::message::Durability;
 use datapath::receiver::accounting::{IngestStats, Tally};
@@ -46,12 +47,23 @@ const RECEIPT_LIFETIME: Duration = Duration::from_secs(3_600);
 /// The time for which an unacknowledged request can be resumed: senders retry through an outage.
 pub const PENDING_LIFETIME: Duration = Duration::from_secs(7 * 24 * 3_600);
 
+/// The time for which a request without an idempotency key is recognized after the archive has last
+/// refused it. That covers a restart with a larger disk.
+const REFUSAL_LIFETIME: Duration = Duration::from_hours(24);
+
+/// The pause before a source repeats records that the archive has refused. Making room takes an
+/// operator, and each attempt fetches and parses them again.
+pub const ARCHIVE_RETRY_DELAY: Duration = Duration::from_secs(20);
+
 /// A request that was not completed. Some of its events may have been analyzed.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The owners of its events did not confirm them.
     #[error(transparent)]
     Unavailable(#[from] DataPathUnavailable),
+    /// All of its events were analyzed, but its records are not in the archive.
+    #[error(transparent)]
+    NotArchived(StoreError),
     #[error(transparent)]
     Registers(#[from] registers::Error),
     #[error("this node is shutting down")]
@@ -72,6 +84,9 @@ pub struct PushRequest<'a> {
     pub is_live: bool,
     /// Whether the sender was authenticated, or is declared as trusted.
     pub is_trusted: bool,
+    /// Whether the sender keeps the records until they are acknowledged. Otherwise, those that the
+    /// archive cannot store count as lost.
+    pub can_retry: bool,
     pub durability: Durability,
     /// Whether the caller will ask the site's owner for the score of each event.
     pub wants_scores: bool,
@@ -97,6 +112,8 @@ pub struct PushOutcome {
     pub tally: Tally,
     /// The first records that could not be parsed.
     pub examples: Vec<QuarantineSample>,
+    /// The reason why the request must not be acknowledged, although it was analyzed.
+    not_archived: Option<StoreError>,
 }
 
 /// The record of a request with an idempotency key. It is kept in a register, a small value that is
@@ -108,6 +125,15 @@ struct Receipt {
     acknowledged: Option<Durability>,
     /// The site of the first attempt, which also applies to a retry in another region.
     #[serde(default)]
+    site: Option<Text>,
+}
+
+/// The register of a request without an idempotency key that was analyzed but not archived. Its
+/// retries may last for hours, and reach other nodes.
+#[derive(Serialize, Deserialize)]
+struct Refusal {
+    position: IngestPosition,
+    /// The site of the first attempt, as in a [`Receipt`].
     site: Option<Text>,
 }
 
@@ -211,10 +237,29 @@ impl Gateway {
         request: PushRequest<'_>,
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Error> {
-        let lease = self.streams.lease(request.pool(), blake3::hash(request.records));
-        let outcome = self.append(request, &lease.position, on_rejection).await?;
+        let body = blake3::hash(request.records);
+        let name = refusal_name(request.pool(), body);
+        let registers = self.registers()?;
+        if let Some(refusal) = registers.read_local::<Refusal>(&name).await?.pop() {
+            let request = PushRequest { site: request.site.or(refusal.site.as_deref()), ..request };
+            let result = self.append(request, &refusal.position, on_rejection).await;
+
+            // After an acknowledgement, the same records are a new request.
+            let lifetime = if result.is_ok() { Duration::ZERO } else { REFUSAL_LIFETIME };
+            if let Err(error) = registers.write(&name, &refusal, lifetime, WaitFor::All).await {
+                tracing::debug!(source = request.source, %error, "cannot update a refused request");
+            }
+            return result;
+        }
+
+        let lease = self.streams.lease(request.pool(), body);
+        let outcome = self.process(request, &lease.position, true, on_rejection).await?;
+        if outcome.not_archived.is_some() {
+            let refusal = Refusal { position: lease.position.clone(), site: self.default_site()? };
+            registers.write(&name, &refusal, REFUSAL_LIFETIME, WaitFor::All).await?;
+        }
         lease.complete(outcome.end.clone());
-        Ok(outcome)
+        self.acknowledge(request.source, outcome)
     }
 
     /// Analyzes and counts a request once, however often and wherever it is retried with the same
@@ -257,11 +302,12 @@ impl Gateway {
 
         // Write the receipt on a retry too: the first write may have reached only a minority.
         registers.write(&name, &receipt, PENDING_LIFETIME, WaitFor::Majority).await?;
-        let outcome = self.append(request, &receipt.position, on_rejection).await?;
+        let outcome = self.process(request, &receipt.position, true, on_rejection).await?;
         // Only the first attempt has taken the stream from this node's pool.
         if is_first {
             self.streams.release(pool, outcome.end.clone());
         }
+        let outcome = self.acknowledge(request.source, outcome)?;
 
         receipt.acknowledged = Some(request.durability);
         let written = registers.write(&name, &receipt, RECEIPT_LIFETIME, WaitFor::Majority).await;
@@ -281,8 +327,7 @@ impl Gateway {
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Error> {
         let outcome = self.process(request, position, true, on_rejection).await?;
-        self.record(request.source, &outcome);
-        Ok(outcome)
+        self.acknowledge(request.source, outcome)
     }
 
     /// Like [`Self::append`] for several streams of one source, whose events are merged by time.
@@ -293,14 +338,19 @@ impl Gateway {
         streams: &[(&[u8], IngestPosition)],
     ) -> Result<(), Error> {
         for outcome in self.process_streams(request, streams, true, &mut |_, _| ()).await? {
-            self.record(request.source, &outcome);
+            self.acknowledge(request.source, outcome)?;
         }
         Ok(())
     }
 
-    fn record(&self, source: &str, outcome: &PushOutcome) {
+    /// Counts the records of an analyzed request, unless its sender has to repeat it.
+    fn acknowledge(&self, source: &str, outcome: PushOutcome) -> Result<PushOutcome, Error> {
+        if let Some(error) = outcome.not_archived {
+            return Err(Error::NotArchived(error));
+        }
         self.stats.quality.observe_request(source, outcome.counts);
         self.stats().record(source, &outcome.tally);
+        Ok(outcome)
     }
 
     /// Without `must_analyze`, this only decodes, to rebuild an acknowledged request's outcome.
@@ -341,15 +391,22 @@ impl Gateway {
 
         let budget = data.budget_of(request.source, request.site)?;
         let bytes: usize = streams.iter().map(|(records, _)| records.len()).sum();
+        let mut not_archived = None;
         while !readers.iter().all(StreamReader::is_exhausted) {
             let _parsing = data.admit(&budget, bytes).await;
             reading::read_ahead(&mut readers, on_rejection).await;
 
             let received: Vec<_> = readers.iter().filter_map(StreamReader::received).collect();
             if must_analyze {
-                data.receive(request.source, request.site, request.durability, &received).await?;
-                for records in received {
-                    self.stats.quality.observe_pushed(request.source, records.batches);
+                let PushRequest { source, site, durability, can_retry, .. } = request;
+                // The later portions are analyzed even if this one is not archived.
+                match data.receive(source, site, durability, can_retry, &received).await? {
+                    Some(error) => not_archived = Some(error),
+                    None => {
+                        for records in received {
+                            self.stats.quality.observe_pushed(source, records.batches);
+                        }
+                    }
                 }
             }
             for reader in &mut readers {
@@ -361,10 +418,12 @@ impl Gateway {
         for reader in readers {
             parallel_decoding::log(request.source, &reader.decoder);
             let latest = reader.decoder.sender_headers();
-            if must_analyze && latest != headers {
+            // A retry must start with the same headers.
+            if must_analyze && not_archived.is_none() && latest != headers {
                 self.headers.store(registers, request.source, latest).await?;
             }
-            outcomes.push(reader.into_outcome(&*data.rules()?));
+            let outcome = reader.into_outcome(&*data.rules()?);
+            outcomes.push(PushOutcome { not_archived: not_archived.clone(), ..outcome });
         }
         Ok(outcomes)
     }
@@ -383,9 +442,18 @@ impl Gateway {
 /// Returns the register name of a request's receipt. It covers the content, so a key that is reused
 /// for other records cannot suppress them.
 fn receipt_name(source: &str, key: &[u8], content: &[u8]) -> String {
+    register_name("receipt", [source.as_bytes(), key, content])
+}
+
+fn refusal_name(pool: Pool<'_>, body: blake3::Hash) -> String {
+    let site = pool.site.unwrap_or_default();
+    register_name("refusal", [pool.source.as_bytes(), site.as_bytes(), body.as_bytes()])
+}
+
+fn register_name(kind: &str, parts: [&[u8]; 3]) -> String {
     let mut hasher = blake3::Hasher::new();
-    for part in [source.as_bytes(), key, content] {
+    for part in parts {
         hasher.update(&(part.len() as u64).to_le_bytes()).update(part);
     }
-    format!("receipt/{}", &hasher.finalize().to_hex()[..32])
+    format!("{kind}/{}", &hasher.finalize().to_hex()[..32])
 }

@@ -224,6 +224,7 @@ impl Listener {
                 timezone,
                 is_live: false,
                 is_trusted: self.settings.trusted != Some(false),
+                can_retry: false,
                 durability: Durability::Local,
                 wants_scores: false,
             };

@@ -8,7 +8,7 @@
 //! One node, the *reader*, polls at a time. Its claim and the checkpoint are *registers*: small
 //! values that are replicated to a majority of the nodes.
 
-use crate::gateway::{self, Gateway, IngestPosition, PushRequest};
+use crate::gateway::{self, ARCHIVE_RETRY_DELAY, Gateway, IngestPosition, PushRequest};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
 use actors::service::Service;
@@ -19,6 +19,7 @@ use domain::{Text, lock};
 use host::timezone::Timezone;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -69,6 +70,7 @@ pub struct Sink<'a> {
     pub deps: &'a PollerDeps,
     site: Option<&'a str>,
     problems: &'a Mutex<Vec<String>>,
+    is_refused: &'a AtomicBool,
 }
 
 impl Sink<'_> {
@@ -89,10 +91,13 @@ impl Sink<'_> {
             timezone,
             is_live: false,
             is_trusted: true,
+            can_retry: true,
             durability: Durability::Region,
             wants_scores: false,
         };
         let analyzed = gateway.append_merged(request, streams).await;
+        let is_refused = matches!(analyzed, Err(gateway::Error::NotArchived(_)));
+        self.is_refused.store(is_refused, Ordering::Relaxed);
         analyzed.map_err(|error| format!("analysis is delayed: {error}"))
     }
 
@@ -118,6 +123,8 @@ struct Poller<S: PolledSource> {
     /// Whether the last poll succeeded, if there was one.
     is_connected: Option<bool>,
     problems: Mutex<Vec<String>>,
+    /// Whether the archive has refused the records of the current poll.
+    is_refused: AtomicBool,
 }
 
 #[derive(Clone, Serialize)]
@@ -140,6 +147,7 @@ pub fn service<S: PolledSource>(
         renew_at: Instant::now(),
         is_connected: None,
         problems: Mutex::default(),
+        is_refused: AtomicBool::new(false),
     })
 }
 
@@ -199,7 +207,8 @@ impl<S: PolledSource> Poller<S> {
         let name = self.register("checkpoint");
         let Some(stored) = &mut self.reading else { return Ok(RETRY_INTERVAL) };
         let site = self.deps.site.as_deref().or(stored.site.as_deref());
-        let sink = Sink { deps: &self.deps, site, problems: &self.problems };
+        let sink =
+            Sink { deps: &self.deps, site, problems: &self.problems, is_refused: &self.is_refused };
         let mut checkpoint = stored.checkpoint.clone();
         let result = self.source.poll(&mut checkpoint, sink).await;
 
@@ -243,8 +252,10 @@ impl<S: PolledSource> Behavior for Poller<S> {
             self.renew_at = Instant::now();
         }
 
+        let is_refused = self.is_refused.swap(false, Ordering::Relaxed);
+        let retry_delay = if is_refused { ARCHIVE_RETRY_DELAY } else { RETRY_INTERVAL };
         // Even a long pause is interrupted to renew the claim.
-        cx.schedule(result.unwrap_or(RETRY_INTERVAL).min(RENEWAL_INTERVAL), Poll);
+        cx.schedule(result.unwrap_or(retry_delay).min(RENEWAL_INTERVAL), Poll);
         Ok(())
     }
 

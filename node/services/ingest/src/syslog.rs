@@ -346,6 +346,7 @@ impl Listener {
             timezone: self.settings.zone(*zone),
             is_live: true,
             is_trusted: self.settings.trusted != Some(false),
+            can_retry: false,
             durability: Durability::Local,
             wants_scores: false,
         };

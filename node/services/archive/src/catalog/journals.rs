@@ -58,10 +58,16 @@ impl Catalog {
         ))
     }
 
+    /// Fails unless the archive may grow, and keeps the warning about that current.
+    pub fn check_room(&self) -> Result<()> {
+        let room = self.check_space();
+        self.report("accept records", &room);
+        room
+    }
+
     /// Stores frames durably.
     pub fn append(&self, frames: &[Frame], kind: JournalKind, now: Timestamp) -> Result<()> {
         self.recover()?;
-        self.check_space()?;
 
         let slot = &mut lock(&self.journals)[kind as usize];
         let mut journal = match slot.take() {

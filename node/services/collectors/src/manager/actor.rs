@@ -15,7 +15,7 @@ use datapath::protocol::message::Durability;
 use domain::Timestamp;
 use formatting::time;
 use host::timezone::Timezone;
-use ingest::gateway::{IngestPosition, PushRequest};
+use ingest::gateway::{self, ARCHIVE_RETRY_DELAY, IngestPosition, PushRequest};
 use platform::clock::instant;
 use queue::{QueueReader, QueueRound};
 use reader::ApiReader;
@@ -112,6 +112,7 @@ impl Delivery<'_> {
             timezone: &Timezone::default(),
             is_live: false,
             is_trusted: true,
+            can_retry: true,
             durability: Durability::Region,
             wants_scores: false,
         };
@@ -180,6 +181,9 @@ impl CollectorActor {
                 }
                 (FIRST_BACKOFF, None)
             }
+            Err(RoundError::Delivery(DeliveryError::Analysis(
+                error @ gateway::Error::NotArchived(_),
+            ))) => (ARCHIVE_RETRY_DELAY, Some(error.to_string())),
             Err(RoundError::Delivery(error)) => (TICK, Some(error.to_string())),
         };
 

@@ -42,13 +42,21 @@ const VERSION: u8 = 2;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RetryCause {
     OverQuota,
+    /// The node's archive is full or has failed. Another node's may have room.
+    NotArchived,
     Other,
 }
 
 impl RetryCause {
     /// Decodes the cause, which the wire format carries as the start of the reason.
     pub(crate) fn from_wire(reason: &str) -> Self {
-        if reason.starts_with(OVER_QUOTA) { Self::OverQuota } else { Self::Other }
+        if reason.starts_with(OVER_QUOTA) {
+            Self::OverQuota
+        } else if reason.starts_with(archive::CANNOT_STORE) {
+            Self::NotArchived
+        } else {
+            Self::Other
+        }
     }
 }
 

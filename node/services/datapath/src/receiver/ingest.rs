@@ -37,7 +37,7 @@ use crate::receiver::quota::IngestQuota;
 use crate::sender::decoder;
 use actors::detection::provider::ValueProvider;
 use actors::losses::Losses;
-use archive::{Archive, PositionedBatch, Received};
+use archive::{Archive, Intake, PositionedBatch, Received};
 use by_entity::Delivery;
 use cluster::topology::{ClusterView, Owner};
 use cluster::trace;
@@ -288,13 +288,8 @@ impl Ingest {
         site: Option<&SiteChoice>,
         received: &[Received<'_>],
     ) -> Result<(), String> {
-        let site = self.site_name(site);
-        if let Some(archive) = &self.archive
-            && !archive.try_store(&site, received).await
-        {
-            return Err(format!("the node that archives site {site} is unreachable"));
-        }
-        Ok(())
+        let Some(archive) = &self.archive else { return Ok(()) };
+        archive.try_store(&self.site_name(site), received).await.map_err(|error| error.to_string())
     }
 
     /// Runs the `analysis` of an append, and archives its records.
@@ -307,7 +302,9 @@ impl Ingest {
         // Boxed for the same reason as in `archive_during`.
         let analysis = Box::pin(analysis);
         if site.is_none_or(|site| site.sorted_until.is_empty()) {
-            return self.archive_during(site, received, analysis).await;
+            let intake = self.archive_during(site, received, true, analysis).await?;
+            intake.stored.map_err(|error| error.to_string())?;
+            return Ok(intake.analyzed);
         }
 
         // Events that were analyzed as a sorted stream do not go to their owner again, so the
@@ -316,19 +313,21 @@ impl Ingest {
         analysis.await
     }
 
-    /// Runs `analysis` while the records are archived.
+    /// Runs `analysis` while the records are archived. Only a sender that `can_retry` is refused if
+    /// they cannot be.
     pub async fn archive_during<T, E>(
         &self,
         site: Option<&SiteChoice>,
         received: &[Received<'_>],
+        can_retry: bool,
         analysis: impl Future<Output = Result<T, E>>,
-    ) -> Result<T, E> {
+    ) -> Result<Intake<T>, E> {
         // Boxed, because both branches would otherwise hold a copy of this large future.
         let analysis = Box::pin(analysis);
-        match &self.archive {
-            Some(archive) => archive.store_during(&self.site_name(site), received, analysis).await,
-            None => analysis.await,
-        }
+        let Some(archive) = &self.archive else {
+            return Ok(Intake { analyzed: analysis.await?, stored: Ok(()) });
+        };
+        archive.store_during(&self.site_name(site), received, can_retry, analysis).await
     }
 
     /// Sends batches to the owners of their events, and returns the number of events by owner.

@@ -148,6 +148,7 @@ impl<'a> StreamReader<'a> {
             counts,
             tally,
             examples: quarantine_samples(&decoder),
+            not_archived: None,
         }
     }
 }

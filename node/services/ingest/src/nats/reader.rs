@@ -10,7 +10,9 @@
 
 use super::{NatsConfig, NatsCounters};
 use crate::adapters::nats::{Consumer, MessageId, NatsMessage};
-use crate::gateway::{Gateway, IngestPosition, PENDING_LIFETIME, PushRequest};
+use crate::gateway::{
+    self, ARCHIVE_RETRY_DELAY, Gateway, IngestPosition, PENDING_LIFETIME, PushRequest,
+};
 use crate::protocols::push_payload;
 use actors::behavior::{Behavior, Context, Handled};
 use datapath::protocol::message::Durability;
@@ -173,6 +175,7 @@ impl Reader {
             timezone: &self.settings.timezone,
             is_live: false,
             is_trusted: true,
+            can_retry: true,
             durability: Durability::Region,
             wants_scores: false,
         };
@@ -190,14 +193,16 @@ impl Reader {
 
     async fn retry<T, F>(&self, attempt: impl Fn() -> F) -> T
     where
-        F: Future<Output = Result<T, crate::gateway::Error>>,
+        F: Future<Output = Result<T, gateway::Error>>,
     {
         loop {
-            match attempt().await {
+            let error = match attempt().await {
                 Ok(value) => return value,
-                Err(error) => tracing::warn!(source = self.source, %error, "ingest delayed"),
-            }
-            sleep(RETRY_INTERVAL).await;
+                Err(error) => error,
+            };
+            tracing::warn!(source = self.source, %error, "ingest delayed");
+            let is_refused = matches!(error, gateway::Error::NotArchived(_));
+            sleep(if is_refused { ARCHIVE_RETRY_DELAY } else { RETRY_INTERVAL }).await;
         }
     }
 

@@ -90,6 +90,7 @@ impl LookBackProgress {
                 timezone: &Timezone::default(),
                 is_live: false,
                 is_trusted: true,
+                can_retry: true,
                 durability: Durability::Region,
                 wants_scores: false,
             };

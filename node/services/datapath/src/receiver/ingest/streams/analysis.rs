@@ -12,8 +12,6 @@ use domain::{EventBatch, Text};
 use futures_util::FutureExt as _;
 use futures_util::future::{MaybeDone, maybe_done};
 use std::collections::{BTreeMap, VecDeque};
-use std::convert::Infallible;
-use std::future::ready;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -143,7 +141,7 @@ async fn analyze(
     // These steps come first, so that the engine can take the events instead of copies. The shards
     // are busy with earlier parts meanwhile.
     let received = [Received { source, batches: &batches, notes: &notes }];
-    let Ok(()) = ingest.archive_during(Some(site), &received, ready(Ok::<_, Infallible>(()))).await;
+    ingest.archive_only(Some(site), &received).await.ok()?;
     ingest.stats.quality.observe_streamed(sender, source, &batches);
 
     let batches = for_owner(batches, site.sorted_until.get(source).copied().unwrap_or(0));
