@@ -1,6 +1,7 @@
 //! Tests of the archive in a cluster: storage, search and replay.
 
 mod counts;
+mod full;
 mod pages;
 mod queries;
 mod repair;

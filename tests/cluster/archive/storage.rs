@@ -108,19 +108,19 @@ fn retention_deletes_old_and_excess_segments_and_says_so() {
         }
         region.nodes.start("eu-1");
     };
-    let deleted_until = |time: &str| {
+    let deleted_until = |time: &str, reason: &str| {
         until("the answer names the deleted times", || {
             let output = run(dir, &["search", "*", "--output", "json"]);
             let found: serde_json::Value = serde_json::from_slice(&output.stdout).ok()?;
-            let gap = items(&found["missing"])
-                .find(|it| it["reason"].to_string().contains("retention"))?;
+            let gap =
+                items(&found["missing"]).find(|it| it["reason"].to_string().contains(reason))?;
             gap["to"].as_str()?.contains(time).then(|| found["matched"].clone())
         })
     };
     send("old.log", guesses(0, 10), Some("1000000000000000"));
-    assert_eq!(deleted_until(":00:09"), 0);
+    assert_eq!(deleted_until(":00:09", "retention"), 0);
     send("large.log", guesses(60, 9_000), None);
-    assert_eq!(deleted_until(":30:59"), 0);
+    assert_eq!(deleted_until(":30:59", "evicted"), 0);
     until("the early deletion is counted", || {
         (loss_count(&metrics(region.port, &auth), "archive_record_evicted")? == 9_000.0)
             .then_some(())

@@ -14,8 +14,12 @@ mod journals;
 mod loading;
 mod readers;
 mod reparse;
+mod retention;
 mod tallies;
 mod uploads;
+
+pub use retention::Deletion;
+pub(crate) use retention::EXPIRED;
 
 use crate::adapters::files::{CHECKED, Directory, OUTDATED, PARSED, PENDING, SEGMENT, UPLOADED};
 use crate::frame;
@@ -127,8 +131,9 @@ struct State {
     erasures: Arc<Erasures>,
     /// The digest of the added parsers, for which the journals were last closed.
     parsers: u64,
-    /// Whether a legal hold suspends the expiry of segments.
-    is_held: bool,
+    deletion: Deletion,
+    /// The size limit, while the segments exceed it because they are held.
+    exceeded_limit: Option<u64>,
     /// The retention in the cluster's policy, which replaces the configured one.
     policy_days: Option<u32>,
     /// The files that could not be loaded.
@@ -376,7 +381,7 @@ impl Catalog {
 
     /// Stores the segment of another node.
     pub fn add_copy(&self, id: &str, content: Bytes) -> Result<()> {
-        self.check_space()?;
+        self.check_room()?;
         let mut info = read::info(&SerializedFileReader::new(content.clone()).map_err(reason)?)?;
         // The ID comes from another node and becomes a file name.
         if !id.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
@@ -418,47 +423,6 @@ impl Catalog {
     pub fn mark_analyzed(&self, id: &str) -> Result<()> {
         self.dir.remove(id, PENDING).map_err(reason)?;
         self.update(id, |entry| entry.is_pending = false);
-        Ok(())
-    }
-
-    /// Deletes the oldest segments while they are older than `expiry` or exceed `max_bytes`.
-    /// Journals do not count, because they shrink when they are sealed.
-    pub fn retain(&self, expiry: Timestamp, max_bytes: u64) -> Result<()> {
-        let sizes = self.select_all(|entry| entry.info.is_sealed.then_some(entry.info.bytes));
-        let mut bytes: u64 = sizes.iter().sum();
-        // Under a legal hold nothing expires, but the size limit still applies.
-        let expiry = if lock(&self.state).is_held { TimeRange::ALL.from } else { expiry };
-
-        while let Some(entry) =
-            self.select_first(|entry| entry.info.is_sealed.then(|| entry.clone()))
-            && (entry.info.created < expiry || bytes > max_bytes)
-        {
-            let info = &entry.info;
-            self.delete(info)?;
-            bytes = bytes.saturating_sub(info.bytes);
-
-            // Only a segment's origin reports its deletion.
-            let Some(times) = info.times.filter(|_| info.origin == self.node) else { continue };
-            self.add_gap("records were deleted by retention", times);
-            let rows_if = |condition: bool| if condition { info.rows } else { 0 };
-            self.losses.record(Loss::ArchiveRecordNotAnalyzed, rows_if(entry.is_pending));
-            // A deletion counts as a loss if the bucket lacks the segment or, without a bucket, if
-            // the size limit has cut its retention short.
-            let is_early =
-                if self.has_bucket { !entry.is_in_bucket() } else { info.created >= expiry };
-            self.losses.record(Loss::ArchiveRecordEvicted, rows_if(is_early));
-        }
-        Ok(())
-    }
-
-    fn delete(&self, info: &SegmentInfo) -> Result<()> {
-        for extension in [SEGMENT, PENDING, UPLOADED, OUTDATED, CHECKED, PARSED] {
-            self.dir.remove(&info.id, extension).map_err(reason)?;
-        }
-
-        let mut state = lock(&self.state);
-        state.entries.remove(&info.id);
-        state.history.deleted_until = state.history.deleted_until.max(Some(info.created));
         Ok(())
     }
 }

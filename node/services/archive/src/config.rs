@@ -21,7 +21,7 @@ pub struct ArchiveConfig {
     /// The days after their arrival for which records are retained. Defaults to 30.
     pub retention_days: u32,
     /// The size in gigabytes above which the oldest segments are deleted. Defaults to 10, or to a
-    /// quarter of the file system if that is less.
+    /// quarter of the file system if that is less. Under a legal hold, senders wait instead.
     pub max_gb: Option<f64>,
     /// The seconds after which new records are sealed into a segment and copied. Defaults to 900.
     pub seal_secs: u64,

@@ -36,6 +36,7 @@ mod writer;
 
 pub use adapters::aws;
 pub use adapters::bucket::{Bucket, BucketError, Download, Lookup, MAX_OBJECT_BYTES, StoredObject};
+pub use catalog::Deletion;
 pub use config::{ArchiveConfig, ArchiveConfigError, BucketConfig, MAX_SEAL_MB};
 pub use frame::{PositionedBatch, Received};
 pub use intake::{CANNOT_STORE, Intake, StoreError};
@@ -78,6 +79,13 @@ pub enum Error {
     /// The list of missing records cannot be saved.
     #[error("{reason}")]
     Gaps { reason: String },
+    /// Records were evicted, or never stored.
+    #[error("the archive lacks records ({})", list_gaps(.gaps))]
+    Incomplete { gaps: Vec<search::Gap> },
+}
+
+fn list_gaps(gaps: &[search::Gap]) -> String {
+    gaps.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
 }
 
 /// Returns the members of the cluster, including this node.

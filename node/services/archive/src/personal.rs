@@ -4,12 +4,12 @@
 //! the records that mention it. New records are in *journals*, which must be closed and become
 //! segments before they can be rewritten.
 
-use crate::catalog::SEALING;
+use crate::catalog::{Deletion, EXPIRED, SEALING};
 use crate::segment::filter::RowFilter;
 use crate::segment::read::Group;
 use crate::{Archive, Error};
 use erasure::Erasures;
-use search::StoredRow;
+use search::{Gap, StoredRow};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -54,9 +54,8 @@ impl Archive {
         self.catalog.set_policy_days(days);
     }
 
-    /// Keeps segments beyond their retention, but not beyond the size limit.
-    pub fn suspend_expiry(&self, is_suspended: bool) {
-        self.catalog.suspend_expiry(is_suspended);
+    pub fn set_deletion(&self, deletion: Deletion) {
+        self.catalog.set_deletion(deletion);
     }
 
     /// Closes the journals, so that the erasures reach their records too. It blocks.
@@ -112,7 +111,8 @@ impl Archive {
     }
 
     /// Calls `found` with each record that `erasures` cover, and with `None` after each row group
-    /// so that it can stop the scan. It blocks.
+    /// so that it can stop the scan. It blocks, and finally fails if the archive lacks records that
+    /// have not expired.
     pub fn for_each_covered(
         &self,
         erasures: &Arc<Erasures>,
@@ -144,6 +144,13 @@ impl Archive {
         }
 
         // A file that could not be loaded may hold further records, so the result is incomplete.
-        self.catalog.first_unreadable().map(unreadable).map_or(Ok(()), Err)
+        if let Some(reason) = self.catalog.first_unreadable() {
+            return Err(unreadable(reason));
+        }
+
+        let gaps = self.catalog.gaps().into_iter().filter(|(reason, _)| reason != EXPIRED);
+        let gaps: Vec<_> =
+            gaps.map(|(reason, times)| Gap::new(&self.deps.name, times, reason)).collect();
+        if gaps.is_empty() { Ok(()) } else { Err(Error::Incomplete { gaps }) }
     }
 }

@@ -11,6 +11,7 @@ use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
 use actors::ports::Clock;
 use actors::service::Service;
+use archive::Deletion;
 use cluster::member::{ControlLogReader, LocalNode};
 use cluster::transport::{Caller, Permission, Resource};
 use cluster::{BoxFuture, rpc};
@@ -171,11 +172,11 @@ impl PrivacyService {
         self.data.archive.suspend_searches(!has_joined);
 
         // In this order, expiry never resumes with a period from before the log had caught up.
-        let may_expire = self.log.read(|log| self.may_expire(log)) == Some(true);
+        let deletion = self.log.read(|log| self.deletion(log)).unwrap_or(Deletion::Postponed);
         if let Some(policy) = self.log.read(Retention::committed) {
             self.data.archive.set_policy_days(policy.archive_days);
         }
-        self.data.archive.suspend_expiry(!may_expire);
+        self.data.archive.set_deletion(deletion);
         progress.filtered
     }
 
@@ -185,10 +186,15 @@ impl PrivacyService {
 
     /// Returns whether retention applies, which any legal hold prevents. Until the log records this
     /// start of the node (its incarnation), it may lack a hold that was placed during the downtime.
-    fn may_expire(&self, log: &ControlLog) -> bool {
+    fn deletion(&self, log: &ControlLog) -> Deletion {
         let me = log.nodes().members().get(&self.me.id);
-        log.privacy().holds().len() == 0
-            && me.is_some_and(|member| member.incarnation >= self.me.incarnation)
+        if log.privacy().holds().len() > 0 {
+            Deletion::Forbidden
+        } else if me.is_some_and(|member| member.incarnation >= self.me.incarnation) {
+            Deletion::Allowed
+        } else {
+            Deletion::Postponed
+        }
     }
 
     pub fn status(&self) -> PrivacyStatus {
@@ -219,7 +225,9 @@ impl PrivacyService {
     async fn sweep(&self, with_retention: bool) -> Result<()> {
         self.data.erase().await?;
 
-        let due = self.log.read(|log| self.may_expire(log).then(|| self.effective_retention(log)));
+        let due = self.log.read(|log| {
+            (self.deletion(log) == Deletion::Allowed).then(|| self.effective_retention(log))
+        });
         if with_retention && let Some(retention) = due.flatten() {
             self.data.expire(retention, self.clock.wall()).await?;
         }
@@ -259,6 +267,10 @@ impl PrivacyService {
             && let Ok(line) = timeout_at(deadline, export.lines.recv()).await
         {
             let Some(line) = line else {
+                // An error replaces the page, so the last lines get one of their own.
+                if !lines.is_empty() {
+                    break;
+                }
                 export.task.await.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)?;
                 return Ok(PrivacyResponse::Lines { lines, is_last: true });
             };

@@ -40,11 +40,6 @@ impl Catalog {
         lock(&self.state).erasures.digest()
     }
 
-    /// Sets whether a legal hold keeps segments beyond their retention.
-    pub fn suspend_expiry(&self, is_suspended: bool) {
-        lock(&self.state).is_held = is_suspended;
-    }
-
     pub fn set_policy_days(&self, days: Option<u32>) {
         lock(&self.state).policy_days = days;
     }

@@ -60,7 +60,7 @@ impl Catalog {
 
     /// Fails unless the archive may grow, and keeps the warning about that current.
     pub fn check_room(&self) -> Result<()> {
-        let room = self.check_space();
+        let room = self.check_space().and_then(|()| self.check_size_limit());
         self.report("accept records", &room);
         room
     }
