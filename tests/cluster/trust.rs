@@ -108,17 +108,19 @@ fn forged_failures_stay_untrusted_after_a_restart() {
 }
 
 #[test]
-fn listener_without_the_key_acts_as_before_with_a_warning() {
+fn listener_without_authentication_needs_approval_unless_it_is_declared_trusted() {
     let (site, address) = start_with_listener("");
     let cluster = &site.cluster;
     let firewall = block_automatically(cluster, "finding");
-
     send_syslog(&address, &break_in());
+    until("the run is held", || cluster.run("respond list").contains(HELD).then_some(()));
+    assert!(firewall.accepted().is_empty());
+    drop(site);
 
+    let (site, address) = start_with_listener("trusted = true");
+    let firewall = block_automatically(&site.cluster, "finding");
+    send_syslog(&address, &break_in());
     until("the break-in is blocked", || (firewall.accepted().len() == 1).then_some(()));
-    until("the status warns", || {
-        cluster.run("cluster status").contains("can forge records").then_some(())
-    });
 }
 
 #[test]

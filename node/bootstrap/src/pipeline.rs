@@ -596,7 +596,6 @@ fn responses(
         traces: Arc::clone(&running.traces),
         data: config.data.clone(),
         machine: usage::hostname(),
-        listeners_without_trust: config.listeners_without_trust(),
         io: Arc::new(executor),
         clock: Arc::clone(clock),
     });

@@ -270,20 +270,9 @@ fn lan() -> String {
 }
 
 impl NodeConfig {
-    /// Returns the addresses of the listeners that do not authenticate their senders, and whose
-    /// entries do not say whether to trust them.
-    pub fn listeners_without_trust(&self) -> Vec<String> {
-        let syslog =
-            self.syslog.iter().filter(|entry| entry.clients.is_none() && entry.trusted.is_none());
-        let netflow = self.netflow.iter().filter(|entry| entry.trusted.is_none());
-        let addresses = syslog.map(|entry| &entry.listen).chain(netflow.map(|entry| &entry.listen));
-        addresses.cloned().collect()
-    }
-
     pub fn has_untrusted_listener(&self) -> bool {
-        let of_syslog = self.syslog.iter().map(|entry| entry.trusted);
-        let of_netflow = self.netflow.iter().map(|entry| entry.trusted);
-        of_syslog.chain(of_netflow).any(|trusted| trusted == Some(false))
+        self.syslog.iter().any(|entry| !entry.is_trusted())
+            || self.netflow.iter().any(|entry| !entry.trusted)
     }
 
     /// Returns the base URL of the console, unless it is off.

@@ -48,9 +48,9 @@ pub struct NetflowConfig {
     pub listen: String,
     /// The addresses or networks of the exporters, such as `192.0.2.0/24`. Others are refused.
     pub senders: Vec<String>,
-    /// Whether responses may act on these records without approval. Without the key they may, but
-    /// `cluster status` warns if senders are not authenticated.
-    pub trusted: Option<bool>,
+    /// Whether responses may act on these records without approval. Defaults to false.
+    #[serde(default)]
+    pub trusted: bool,
     /// The N of sampling one packet in N. It replaces the rates that the exporters announce.
     pub sampling_rate: Option<NonZeroU64>,
     /// The site of the flows. By default, the site of this node's region.
@@ -223,7 +223,7 @@ impl Listener {
                 records,
                 timezone,
                 is_live: false,
-                is_trusted: self.settings.trusted != Some(false),
+                is_trusted: self.settings.trusted,
                 can_retry: false,
                 durability: Durability::Local,
                 wants_scores: false,

@@ -84,8 +84,8 @@ pub struct SyslogConfig {
     /// The addresses or networks that may send, such as `192.0.2.0/24`. Required for UDP.
     #[serde(default)]
     pub senders: Vec<String>,
-    /// Whether responses may act on these records without approval. Without the key they may, but
-    /// `cluster status` warns if senders are not authenticated.
+    /// Whether responses may act on these records without approval. Defaults to false, unless
+    /// `clients` is set.
     pub trusted: Option<bool>,
     /// The server's certificate chain in PEM, leaf first. TLS is off without it.
     pub certificate: Option<PathBuf>,
@@ -133,6 +133,12 @@ impl SyslogConfig {
             (None, None, Some(_)) => Err(InputConfigError::ClientsWithoutTls),
             _ => Err(InputConfigError::IncompleteIdentity),
         }
+    }
+
+    /// Returns whether senders are authenticated, or declared as trusted. Addresses in `senders`
+    /// can be forged or shared, so they do not suffice.
+    pub fn is_trusted(&self) -> bool {
+        self.trusted.unwrap_or(self.clients.is_some())
     }
 
     fn admits(&self, sender: IpAddr) -> bool {
@@ -345,7 +351,7 @@ impl Listener {
             records,
             timezone: self.settings.zone(*zone),
             is_live: true,
-            is_trusted: self.settings.trusted != Some(false),
+            is_trusted: self.settings.is_trusted(),
             can_retry: false,
             durability: Durability::Local,
             wants_scores: false,

@@ -44,18 +44,7 @@ impl ResponseService {
             .iter()
             .filter(is_unattended)
             .flat_map(|active| with_callees(&active.playbook, playbooks));
-        let mut warnings = shell_text_warnings(config, unattended);
-
-        if config.unattended_rules().next().is_some() {
-            warnings.extend(self.deps.listeners_without_trust.iter().map(|address| {
-                format!(
-                    "anyone who reaches the listener on {address} can forge records that start \
-                     responses without approval; set `trusted = false` there, or `trusted = true` \
-                     if only your own machines can"
-                )
-            }));
-        }
-        *lock(&self.advisories) = warnings;
+        *lock(&self.advisories) = shell_text_warnings(config, unattended);
     }
 }
 

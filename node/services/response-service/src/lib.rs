@@ -132,8 +132,6 @@ pub struct ResponseDeps {
     pub data: PathBuf,
     /// The name of this node's machine, which local actuators change.
     pub machine: String,
-    /// The addresses of the listeners that count as trusted only because they do not say otherwise.
-    pub listeners_without_trust: Vec<String>,
     pub io: Arc<dyn ResponseIo>,
     pub clock: Arc<dyn Clock>,
 }
