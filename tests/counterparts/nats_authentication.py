@@ -36,13 +36,13 @@ def run(cluster):
                     "-keyout", key], check=True, capture_output=True)
     password = 'authorization { user: ann, password: "s3/cret" }'
     cases = {
-        "byaddress": (password, "ann:s3%2Fcret@", ""),
-        "bypassword": (password, "", f'user = "ann"\npassword = "{word}"'),
-        "bytoken": ('authorization { token: "s3/cret" }', "", f'token = "{word}"'),
+        "byaddress": (password, "ann:s3%2Fcret@", "tls = false"),
+        "bypassword": (password, "", f'user = "ann"\npassword = "{word}"\ntls = false'),
+        "bytoken": ('authorization { token: "s3/cret" }', "", f'token = "{word}"\ntls = false'),
         "bynkey": (f"authorization {{ users: [{{ nkey: {public} }}] }}", "", f'nkey = "{seed}"'),
         "bycertificate": (f'tls {{ cert_file: "{pem}", key_file: "{key}", ca_file: "{pem}", verify: true }}', "",
                           f'authorities = "{pem}"\ncertificate = "{pem}"\nkey = "{key}"'),
-        "refused": (password, "ann:wrong@", ""),
+        "refused": (password, "ann:wrong@", "tls = false"),
     }
     config = ""
     for port, (name, (rules, account, settings)) in zip(cluster.spare_ports, cases.items()):

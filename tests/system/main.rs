@@ -14,6 +14,7 @@ mod actor_control;
 mod api;
 mod archive;
 mod backup;
+mod bus_credentials;
 mod capacity;
 mod clocks;
 mod cluster;

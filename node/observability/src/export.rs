@@ -4,6 +4,7 @@
 //! Until [`start`] is called, spans are disabled at their call sites.
 
 use crate::adapters::collector::Collector;
+use crate::adapters::environment::has_custom_headers;
 use actors::losses::Losses;
 use opentelemetry::trace::{Link, SpanKind, TraceId, TracerProvider as _};
 use opentelemetry::{Context, KeyValue};
@@ -35,6 +36,9 @@ pub struct TracesConfig {
     /// The share of the traces that start on this node to sample, from 0 to 1 (the default).
     #[serde(default = "default_share")]
     pub share: f64,
+    /// Whether a collector on another machine must use HTTPS. Defaults to true if `endpoint` has a
+    /// password, or `OTEL_EXPORTER_OTLP_HEADERS` is set.
+    pub tls: Option<bool>,
 }
 
 fn default_share() -> f64 {
@@ -48,6 +52,11 @@ pub enum TracesConfigError {
     Endpoint { url: String },
     #[error("`share` (sampling ratio) must be 0 to 1, not {share}")]
     Share { share: f64 },
+    #[error(
+        "`endpoint` must use HTTPS to protect its password or headers; set `tls = false` to send \
+         them unencrypted"
+    )]
+    Unencrypted,
 }
 
 impl TracesConfig {
@@ -58,6 +67,13 @@ impl TracesConfig {
         if rest.is_none_or(str::is_empty) {
             return Err(TracesConfigError::Endpoint { url: self.endpoint.clone() });
         }
+
+        let authority = rest.and_then(|rest| rest.split('/').next()).unwrap_or_default();
+        let has_credentials = authority.contains('@') || has_custom_headers();
+        if self.tls.unwrap_or(has_credentials) && !host::http::is_safe(&self.endpoint) {
+            return Err(TracesConfigError::Unencrypted);
+        }
+
         if !(0.0..=1.0).contains(&self.share) {
             return Err(TracesConfigError::Share { share: self.share });
         }

@@ -51,9 +51,9 @@ pub struct KafkaConfig {
     /// The first offset if none is stored: `earliest`, the default, or `latest`.
     #[serde(default)]
     pub start: StartOffset,
-    /// Whether to use TLS. Defaults to false, unless `authorities` or `certificate` is set.
-    #[serde(default)]
-    pub tls: bool,
+    /// Whether to use TLS. Defaults to true if `password` is set. `authorities` and `certificate`
+    /// always turn it on.
+    pub tls: Option<bool>,
     /// CA certificates in PEM, in addition to the host's.
     pub authorities: Option<PathBuf>,
     /// A client certificate in PEM.
@@ -77,6 +77,12 @@ pub struct KafkaConfig {
 impl KafkaConfig {
     pub fn name(&self) -> &str {
         self.name.as_deref().unwrap_or(&self.topic)
+    }
+
+    fn uses_tls(&self) -> bool {
+        self.tls.unwrap_or(self.password.is_some())
+            || self.authorities.is_some()
+            || self.certificate.is_some()
     }
 
     /// Returns the files that the settings name.

@@ -58,6 +58,9 @@ pub struct NatsConfig {
     pub token: Option<PathBuf>,
     /// A file that holds the seed of an NKey.
     pub nkey: Option<PathBuf>,
+    /// Whether to require TLS. Defaults to true with a password, a token or `credentials`.
+    /// `tls://`, `authorities` and `certificate` always require it.
+    pub tls: Option<bool>,
     /// CA certificates in PEM, in addition to the host's.
     pub authorities: Option<PathBuf>,
     /// A client certificate in PEM.
@@ -117,10 +120,16 @@ impl NatsConfig {
         }
 
         let tls = tls_config(&self.authorities, &self.certificate, &self.key)?;
-        // A server that makes TLS optional must not receive the credentials in the clear.
-        let requires_tls = self.authorities.is_some() || self.certificate.is_some();
         let options = options.tls_client_config(tls);
-        Ok(if requires_tls { options.require_tls(true) } else { options.tls_optional() })
+        Ok(if self.requires_tls() { options.require_tls(true) } else { options.tls_optional() })
+    }
+
+    /// Returns whether to refuse a server that does not offer TLS. An NKey only signs a challenge,
+    /// so it reveals no secret.
+    fn requires_tls(&self) -> bool {
+        let secrets = [&self.password, &self.token, &self.credentials];
+        let sends_secret = self.server.contains('@') || secrets.into_iter().any(Option::is_some);
+        self.tls.unwrap_or(sends_secret) || self.authorities.is_some() || self.certificate.is_some()
     }
 
     /// Validates the settings without contacting the server.

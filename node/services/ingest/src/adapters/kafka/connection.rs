@@ -119,7 +119,7 @@ impl Connector {
     pub fn new(config: &KafkaConfig) -> Result<Self, String> {
         let mut connector = Self { tls: None, credentials: None, mechanism: config.mechanism };
 
-        if config.tls || config.authorities.is_some() || config.certificate.is_some() {
+        if config.uses_tls() {
             let tls = tls_config(&config.authorities, &config.certificate, &config.key)?;
             connector.tls = Some(Arc::new(tls).into());
         }
