@@ -3,7 +3,9 @@
 
 use crate::os::thread;
 use crate::support::cluster::Cluster;
+use crate::support::command::try_run;
 use crate::support::conn::{Conn, HEADER};
+use crate::support::http::loss_count;
 use crate::support::logs::{START, sshd};
 use crate::support::queries::{findings, items, warnings};
 use crate::support::wait::until;
@@ -72,6 +74,10 @@ fn reported(cluster: &Cluster, words: &str) -> Vec<(String, u64)> {
     matching.map(describe).collect()
 }
 
+fn events_not_shared(cluster: &Cluster) -> f64 {
+    cluster.sum(|metrics| loss_count(metrics, "event_not_shared"))
+}
+
 /// Returns connections of eight hosts in these networks, which take turns, `gap` seconds apart.
 fn eight_connections(start: i64, gap: i64, networks: &[u8], server: &str) -> Vec<String> {
     let connection = |(number, network): (i64, &u8)| {
@@ -118,6 +124,29 @@ fn correlation_is_completed_by_the_retry_after_the_parent_was_unavailable() {
     cluster.nodes.signal("eu-1", "CONT");
 
     assert_eq!(reported(&cluster, "Eight hosts"), [("10.1.0.17".to_owned(), 1)]);
+    assert_eq!(events_not_shared(&cluster), 0.0);
+}
+
+#[test]
+fn matches_that_a_failed_division_had_not_passed_on_count_as_lost() {
+    let cluster = divided_cluster();
+    add_rule(&cluster, EIGHT_HOSTS);
+    write_flows(&cluster, eight_connections(0, 60, &[2, 1], "10.0.5.2"));
+
+    // The divisions analyze four events each, and their parent never gets to the matches.
+    cluster.run("actors suspend eu-1 node/dealer");
+    let send = ["send", "conn.log", "--to", "us-1", "--site", "eu", "--timeout", "5s"];
+    try_run(cluster.dir(), &send).unwrap_err();
+    for node in ["eu-1", "ap-1"] {
+        cluster.nodes.restart(node);
+        cluster.settle_all();
+    }
+
+    for _ in 0..2 {
+        cluster.run("send conn.log --to us-1 --site eu --again");
+        assert_eq!(reported(&cluster, "Eight hosts"), []);
+        assert_eq!(events_not_shared(&cluster), 4.0);
+    }
 }
 
 #[test]

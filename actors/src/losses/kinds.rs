@@ -48,8 +48,9 @@ losses! {
         "logons analyzed without those of other sites because the identity site did not respond",
         "expected while a region is cut off; otherwise see `watchfire site list`";
     EventNotShared, "event_not_shared",
-        "events of a divided site that its other parts did not count because a message was full",
-        "narrow the rules that correlations refer to, or group by fewer fields";
+        "events of a divided site that its other parts did not count because a message was full \
+         or a division failed",
+        "expected after a division fails; otherwise narrow the rules that correlations refer to";
     CorrelationEvicted, "correlation_evicted",
         "partial matches of correlation rules dropped because the correlation table is full",
         "expected during floods; otherwise narrow the rules that the correlations refer to";

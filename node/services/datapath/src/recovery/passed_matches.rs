@@ -2,6 +2,7 @@
 //!
 //! They travel in the response to the node that received the events. If that response or the
 //! parent's request fails, the retry finds the events analyzed, so the matches are retained for it.
+//! They are only in memory, so a division that fails in between loses them, which is counted.
 
 use crate::limits::{MAX_PASSED_BYTES, MAX_RETAINED_PASSED_BYTES, MAX_RETAINED_PASSED_JOBS};
 use crate::protocol::message::PassedLog;
@@ -16,6 +17,8 @@ use std::sync::Mutex;
 struct Entry {
     division: SiteId,
     source: Text,
+    /// The range of the source whose matches these are. There may be none.
+    range: Range<u64>,
     /// Each has the offset of its event.
     matches: Vec<(u64, PassedMatch)>,
     bytes: usize,
@@ -40,12 +43,16 @@ impl PassedMatches {
         Self { retained: Mutex::default(), losses }
     }
 
-    pub fn insert(&self, division: SiteId, source: &Text, matches: Vec<(u64, PassedMatch)>) {
-        if matches.is_empty() {
-            return;
-        }
+    pub fn insert(
+        &self,
+        division: SiteId,
+        source: &Text,
+        range: Range<u64>,
+        matches: Vec<(u64, PassedMatch)>,
+    ) {
         let bytes = matches.iter().map(|(_, passed)| passed.size()).sum();
-        let entry = Entry { division, source: source.clone(), matches, bytes, is_read: false };
+        let source = source.clone();
+        let entry = Entry { division, source, range, matches, bytes, is_read: false };
 
         let mut retained = lock(&self.retained);
         retained.entries.push_back(entry);
@@ -59,6 +66,25 @@ impl PassedMatches {
                 self.losses.record(Loss::EventNotShared, oldest.matches.len() as u64);
             }
         }
+    }
+
+    /// Counts as lost those of the events at `offsets` whose matches are not retained here. A
+    /// division has analyzed them, but its parent has not correlated them. Nothing says any more
+    /// which of them matched, so all count.
+    pub fn count_missing(&self, site: SiteId, source: &Text, mut offsets: Vec<u64>) {
+        if offsets.is_empty() {
+            return;
+        }
+        for entry in &lock(&self.retained).entries {
+            if entry.division == site && entry.source == *source {
+                offsets.retain(|offset| !entry.range.contains(offset));
+            }
+        }
+
+        let Some((&first, &last)) = offsets.iter().min().zip(offsets.iter().max()) else { return };
+        self.losses.record(Loss::EventNotShared, offsets.len() as u64);
+        // The next retry must not count them again.
+        self.insert(site, source, first..last.saturating_add(1), Vec::new());
     }
 
     /// Drops the matches that only a retry would need, because they may name an erased subject.
@@ -78,9 +104,7 @@ impl PassedMatches {
             let is_own = |entry: &Entry| entry.division == division && entry.source == source;
             let is_in_range = |(offset, _): &&(u64, PassedMatch)| range.contains(offset);
             // A source's requests follow each other, so a later range confirms all earlier ones.
-            let is_confirmed = |entry: &Entry| {
-                entry.is_read && entry.matches.iter().all(|(offset, _)| *offset < range.start)
-            };
+            let is_confirmed = |entry: &Entry| entry.is_read && entry.range.end <= range.start;
             retained.entries.retain(|entry| !(is_own(entry) && is_confirmed(entry)));
 
             let mut matches = Vec::new();

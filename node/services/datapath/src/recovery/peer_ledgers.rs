@@ -23,7 +23,7 @@ use crate::recovery::ledger::{self, WHOLE_SOURCE, entity_slice};
 use crate::recovery::verdict_copies::CopyStore;
 use cluster::topology::{ClusterView, Peer};
 use cluster::transport::Transport;
-use domain::{Event, Text, lock};
+use domain::{Event, SiteId, Text, lock};
 use futures_util::future::join_all;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, Weak};
@@ -52,14 +52,32 @@ impl FormerDivision {
 }
 
 /// The events of a source that had verdicts at the time of a query.
+#[derive(Default)]
 struct Analyzed {
     ends: Ends,
     former_divisions: Vec<FormerDivision>,
+    /// The end of the site's own entries, whatever their durability. Up to there, it has correlated
+    /// the matches of its divisions.
+    correlated_end: u64,
+    /// The end up to which the querying owner skips its events, if it is a division.
+    division_end: u64,
 }
 
 impl Analyzed {
     fn end(&self, slice: u32) -> u64 {
         self.ends.get(&slice).copied().unwrap_or(0)
+    }
+
+    /// Returns the offsets of the events that a division has analyzed, and whose matches its parent
+    /// has yet to correlate.
+    fn uncorrelated(&self, batches: &[OwnerBatch]) -> Vec<u64> {
+        let is_analyzed = |event: &Event| {
+            event.position.offset < self.division_end
+                || self.former_divisions.iter().any(|division| division.has_analyzed(event))
+        };
+        let events = batches.iter().flat_map(|batch| &batch.events);
+        let offsets = events.filter(|event| is_analyzed(event)).map(|event| event.position.offset);
+        offsets.filter(|offset| *offset >= self.correlated_end).collect()
     }
 
     /// Removes the analyzed events. Returns whether a former division has analyzed its own events
@@ -215,6 +233,9 @@ impl PeerLedgers {
         for (source, batches) in shares {
             let Some(analyzed) = results.remove(source) else { continue };
             let next = batches.last().map_or(0, |batch| batch.end);
+            let site = SiteId(work.target.workload as u16);
+            self.copies.writer.passed.count_missing(site, source, analyzed.uncorrelated(batches));
+
             if analyzed.remove_from(batches, work, shards) {
                 begun.insert(source.clone());
             }
@@ -280,7 +301,7 @@ impl PeerLedgers {
     ) -> Result<Analyzed, String> {
         let mut ends = self.ends_with(holders, durability);
         let Some(layout) = work.layout() else {
-            return Ok(Analyzed { ends, former_divisions: Vec::new() });
+            return Ok(Analyzed { ends, ..Analyzed::default() });
         };
         let start = work.start_of(source).max(ends.get(&WHOLE_SOURCE).copied().unwrap_or(0));
         let former_part = |slice| Layout::parse_slice(slice).filter(|(id, _)| *id != layout.id());
@@ -312,7 +333,14 @@ impl PeerLedgers {
                 former_divisions.push(FormerDivision { layout, index, end });
             }
         }
-        Ok(Analyzed { ends, former_divisions })
+
+        let of_site = holders.iter().filter_map(|holder| holder.ends.get(&WHOLE_SOURCE));
+        let correlated_end = of_site.copied().max().unwrap_or(0);
+        // An owner also skips what is only in its own ledger.
+        let own = holders.iter().filter(|holder| holder.peer.is_none()).map(|holder| &holder.ends);
+        let skipped = own.chain([&ends]).filter_map(|ends| ends.get(&work.target.slice)).copied();
+        let division_end = skipped.max().filter(|_| work.passing_division().is_some()).unwrap_or(0);
+        Ok(Analyzed { ends, former_divisions, correlated_end, division_end })
     }
 
     /// Gives a node's verdicts the requested durability. Returns `false` if it does not send them.

@@ -13,6 +13,7 @@ use crate::protocol::message::{Durability, VerdictCopies};
 use crate::protocol::sorted::log_name;
 use crate::recovery::finding_counts::{self, FindingHit};
 use crate::recovery::job::{CountedEvent, Job};
+use crate::recovery::layout::Layout;
 use crate::recovery::ledger::{Ledger, LedgerGuard};
 use crate::recovery::passed_matches::PassedMatches;
 use actors::detection::recorder::{BatchReceipt, DetectionRecord, Recorder};
@@ -245,7 +246,10 @@ impl VerdictWriter {
                     |(row, passed): (u32, _)| Some((events.get(row as usize)?.offset, passed));
                 matches.extend(receipt.passed.drain(..).filter_map(with_offset));
             }
-            self.passed.insert(job.site, &job.source, matches);
+            let is_division = matches!(job.slice.and_then(Layout::parse_slice), Some((_, 1..)));
+            if is_division {
+                self.passed.insert(job.site, &job.source, job.range.clone(), matches);
+            }
         }
     }
 
