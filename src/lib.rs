@@ -31,6 +31,7 @@ mod documents;
 mod help;
 mod networks;
 mod options;
+mod output_file;
 mod parser_files;
 mod paths;
 mod prompt;

@@ -1,6 +1,7 @@
 //! `watchfire archive`: exports the archived records.
 
 use crate::exit;
+use crate::output_file::{Kind, OutputFile};
 use crate::prompt::{ClusterArgs, emit, progress_bar};
 use admin::{ArchiveObject, PartitionColumns};
 use anyhow::{Result, anyhow, ensure};
@@ -96,7 +97,7 @@ fn write_objects(dir: &Path, objects: &[ArchiveObject]) -> Result<()> {
     for object in objects {
         let path = dir.join(&object.key);
         host::files::create_private_dir(path.parent().unwrap_or(dir))?;
-        host::files::write_private(&path, &object.content)?;
+        OutputFile::new(&path, Kind::Segment, [])?.write(&object.content)?;
     }
     Ok(())
 }

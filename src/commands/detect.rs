@@ -1,5 +1,7 @@
 //! `watchfire detect`: analyzes logs and reports findings with explanations.
 
+mod outputs;
+
 use crate::backend::has_local_cluster;
 use crate::commands::rules::{RuleStore, load_rules};
 use crate::dates::DateArgs;
@@ -13,17 +15,18 @@ use api::Api;
 use clap::Args;
 use domain::Severity;
 use entities::IncidentBudget;
+use host::UdpReceiver;
 use host::paths::state_dir;
-use host::{InputLocation, UdpReceiver};
 use incidents::grouping::BackgroundSeverity;
 use indicatif::ProgressBar;
 use models::calibration::Budget;
+use outputs::Outputs;
 use platform::process::stop_signal;
 use report::model::{SourceFormat, SourceReport};
-use report::{RunReport, page, terminal, words};
+use report::{RunReport, terminal, words};
 use response::actions::shell_quote;
 use search::TimeRange;
-use standalone::{Outlines, RejectedInput, RunHandles, RunRequest, TimelineFile};
+use standalone::{LogFinder, Outlines, RejectedInput, RunHandles, RunRequest};
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -200,9 +203,9 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     }
 
     let follow = arguments.follows();
-    let (mut request, only_shipped) = prepare(&arguments)?;
-    let timeline = arguments.timeline.as_deref().map(|path| add_timeline(path, &mut request));
-    let timeline = timeline.transpose()?;
+    let outputs = Arc::new(Outputs::new(&arguments)?);
+    let (mut request, only_shipped) = prepare(&arguments, &outputs)?;
+    outputs.attach_to(&mut request);
     let has_pictures = arguments.report.is_some();
     let outlines =
         if has_pictures { Outlines::of_all_findings() } else { Outlines::of_activities() };
@@ -222,12 +225,8 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let (mut report, interrupted) = result?;
     report.outlines = outlines.take();
 
-    // The summary is printed even if the timeline cannot be written.
-    let written = timeline.map(|timeline| write_timeline(&timeline, &report)).transpose();
-    let exit_code = finish(&arguments, report, interrupted && !follow, verbose, only_shipped)?;
-    if let Some(confirmation) = written? {
-        eprintln!("watchfire: {confirmation}");
-    }
+    let is_cancelled = interrupted && !follow;
+    let exit_code = finish(&arguments, &outputs, report, is_cancelled, verbose, only_shipped)?;
     // A signal is the normal end of `--follow`, but cancels any other run.
     if let Some(address) = arguments.serve.filter(|_| follow || !interrupted) {
         serve(&paths::state_file(arguments.state.clone()), address)?;
@@ -236,22 +235,19 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
 }
 
 /// Loads what the run needs. Also returns whether it has only the built-in rules.
-fn prepare(arguments: &Arguments) -> Result<(RunRequest, bool)> {
+fn prepare(arguments: &Arguments, outputs: &Arc<Outputs>) -> Result<(RunRequest, bool)> {
     let listens = !arguments.listen.is_empty();
     let follow = arguments.follows();
     let since = arguments.dates.bound(arguments.since.as_deref());
     let until = arguments.dates.bound(arguments.until.as_deref());
     let period = TimeRange::parse(since.as_deref(), until.as_deref(), admin::now())?;
-    let (inputs, problems) = paths::find_logs(&arguments.paths, follow)?;
+    let (mut inputs, problems) = paths::find_logs(&arguments.paths, follow)?;
+    inputs.retain(|input| !outputs.contains(input));
     if !listens {
         paths::ensure_any_log(&inputs, &arguments.paths, "read")?;
     }
-    if let Some(path) = &arguments.report {
-        // Fail before doing the work if the report cannot be written.
-        let opened = std::fs::OpenOptions::new().create(true).append(true).open(path);
-        opened.map_err(|e| anyhow::anyhow!("{}: {e}", path.display()))?;
-    }
-    let (baseline, baseline_problems) = paths::logs(&arguments.baseline);
+    let (mut baseline, baseline_problems) = paths::logs(&arguments.baseline);
+    baseline.retain(|input| !outputs.contains(input));
     if let Some(RejectedInput { name, reason, .. }) = baseline_problems.first() {
         bail!("baseline {name}: {reason}");
     }
@@ -267,19 +263,14 @@ fn prepare(arguments: &Arguments) -> Result<(RunRequest, bool)> {
     let rules = load_rules(&arguments.rules, shipped, local_rules, parsers, indicators, context)?;
 
     let state = (!arguments.no_state).then(|| paths::state_file(arguments.state.clone()));
-    let mut new_logs = paths::NewLogs::new(&arguments.paths, &inputs);
-    let scan = Box::new(move || new_logs.scan());
     let request = RunRequest {
         problems,
-        new_logs: arguments
-            .follow
-            .then_some(standalone::LogFinder { interval: paths::NewLogs::INTERVAL, scan }),
+        new_logs: arguments.follow.then(|| log_finder(&arguments.paths, &inputs, outputs)),
         follow,
         listeners: listeners(&arguments.listen)?,
         options: arguments.dates.options_with(rules.parsers().clone()),
         baseline: baseline.into_iter().map(|input| input.location).collect(),
         bundle: arguments.model.as_deref().map(paths::read_bundle).transpose()?.map(Arc::new),
-        output: arguments.findings_file().map(Path::to_owned),
         period,
         state,
         shards: arguments.shards,
@@ -295,31 +286,16 @@ fn prepare(arguments: &Arguments) -> Result<(RunRequest, bool)> {
     Ok((request, only_shipped))
 }
 
-/// Creates the file for `--timeline`, and registers it as an observer of the run.
-fn add_timeline(path: &Path, request: &mut RunRequest) -> Result<Arc<TimelineFile>> {
-    if path.as_os_str() == "-" {
-        bail!("--timeline needs the name of a file, such as timeline.csv");
-    }
-    let existing = path.canonicalize().ok();
-    let is_input = |input: &InputLocation| {
-        let InputLocation::File(file) = input else { return false };
-        file.canonicalize().ok() == existing
-    };
-    if existing.is_some() && request.inputs.iter().any(|input| is_input(&input.location)) {
-        bail!("--timeline would overwrite {}, which is among the logs", path.display());
-    }
-
-    let timeline = Arc::new(TimelineFile::create(path).context(path.display().to_string())?);
-    request.observers.push(timeline.clone());
-    Ok(timeline)
-}
-
-/// Writes the timeline, and returns a confirmation.
-fn write_timeline(timeline: &TimelineFile, report: &RunReport) -> Result<String> {
-    let path = timeline.path().display();
-    let rows = timeline.finish(&report.incidents);
-    let rows = rows.with_context(|| format!("cannot write the timeline {path}"))?;
-    Ok(format!("wrote {} to {path}", formatting::plural(rows, "timeline row", "timeline rows")))
+/// Returns the search for logs that appear under followed `paths`.
+fn log_finder(paths: &[PathBuf], known: &paths::Inputs, outputs: &Arc<Outputs>) -> LogFinder {
+    let mut new_logs = paths::NewLogs::new(paths, known);
+    let outputs = Arc::clone(outputs);
+    let scan = Box::new(move || {
+        let mut found = new_logs.scan();
+        found.retain(|input| !outputs.contains(input));
+        found
+    });
+    LogFinder { interval: paths::NewLogs::INTERVAL, scan }
 }
 
 /// Serves the API for a state file until a stop signal arrives.
@@ -424,9 +400,10 @@ fn state_option(arguments: &Arguments) -> String {
     }
 }
 
-/// Writes the report, prints the summary and returns the exit code.
+/// Writes the outputs, prints the summary and returns the exit code.
 fn finish(
     arguments: &Arguments,
+    outputs: &Outputs,
     mut report: RunReport,
     interrupted: bool,
     verbose: bool,
@@ -438,27 +415,19 @@ fn finish(
         report.outputs.state_option = Some(state_option(arguments));
     }
 
-    // The summary is printed even if the report cannot be written.
-    let written = match &arguments.report {
-        Some(path) => write_report(path, &mut report),
-        None => Ok(()),
-    };
+    // A failed run keeps the outputs of an earlier one.
+    let failure = failure(arguments, &report, interrupted);
+    let written = if failure.is_none() { outputs.write(&mut report) } else { Ok(()) };
+    // The summary is printed even if an output cannot be written.
     print_summary(arguments, &mut report, verbose, only_shipped)?;
     written?;
 
     // Fails if example events could not be read back from their temporary file.
     report.examples.check()?;
-    Ok(exit_code(arguments, &report, interrupted))
-}
-
-/// Writes the HTML report, and lists it among the run's outputs if that succeeds.
-fn write_report(path: &Path, report: &mut RunReport) -> Result<()> {
-    report.outputs.report = Some(path.display().to_string());
-    if let Err(error) = std::fs::write(path, page(report)) {
-        report.outputs.report = None;
-        bail!("cannot write the report {}: {error}", path.display());
+    if let Some(failure) = failure {
+        bail!("{failure}");
     }
-    Ok(())
+    Ok(exit_code(arguments, &report, interrupted))
 }
 
 fn print_summary(
@@ -501,26 +470,30 @@ fn print_summary(
     Ok(())
 }
 
-/// Chooses the exit code, and says why a run without results has failed.
+/// Returns why a run has no result, if so.
+fn failure(arguments: &Arguments, report: &RunReport, interrupted: bool) -> Option<&'static str> {
+    let sources = || report.sources.iter();
+    if report.verdicts.total == 0 && sources().all(|source| source.counts.read == 0) {
+        let has_problems = sources().any(|source| !source.problems.is_empty());
+        return Some(if has_problems {
+            "nothing was read: see the sources above"
+        } else {
+            "nothing was read: the input is empty"
+        });
+    }
+
+    let is_analyzed = !report.incidents.is_empty() || sources().any(SourceReport::is_understood);
+    let has_ended = !arguments.follows() && !interrupted;
+    (has_ended && !is_analyzed).then_some("no events were analyzed: see the sources above")
+}
+
+/// Chooses the exit code of a run that has a result.
 fn exit_code(arguments: &Arguments, report: &RunReport, interrupted: bool) -> ExitCode {
     let worst = report.incidents.iter().map(|incident| incident.severity).max();
     if arguments.fail_on.is_some_and(|limit| worst.is_some_and(|severity| severity >= limit)) {
         return ExitCode::from(exit::SEVERITY_REACHED);
     }
 
-    if report.verdicts.total == 0 && report.sources.iter().all(|source| source.counts.read == 0) {
-        let has_problems = report.sources.iter().any(|source| !source.problems.is_empty());
-        let reason = if has_problems { "see the sources above" } else { "the input is empty" };
-        eprintln!("watchfire: nothing was read: {reason}");
-        return ExitCode::from(exit::FAILED);
-    }
-
-    let follow = arguments.follows();
-    let is_analyzed = worst.is_some() || report.sources.iter().any(SourceReport::is_understood);
-    if !follow && !interrupted && !is_analyzed {
-        eprintln!("watchfire: no events were analyzed: see the sources above");
-        return ExitCode::from(exit::FAILED);
-    }
     let has_gap = |source: &SourceReport| source.has_unread() || source.has_unanalyzed();
     if arguments.strict && report.sources.iter().any(has_gap) {
         eprintln!("watchfire: a part of the input was not analyzed: see the sources above");

@@ -9,6 +9,7 @@
 mod findings;
 mod output;
 
+use crate::output_file::{Kind, OutputFile};
 use crate::prompt::progress_bar;
 use ::forecast::backtest::{MethodMetrics, Origins};
 use ::forecast::series::{DuplicatePolicy, GapPolicy, NanPolicy, NegativePolicy};
@@ -25,8 +26,7 @@ use report::forecasting::{
     BacktestSummary, ForecastRequest, forecast_window, format_compact, header, percent, rows,
 };
 use report::forecasts::{MAX_SERIES, page};
-use std::fs::File;
-use std::io::{BufReader, BufWriter, Write};
+use std::io::{BufReader, Write};
 use std::path::{Path, PathBuf};
 
 const AFTER_HELP: &str = "\
@@ -142,6 +142,11 @@ enum MissingPolicy {
     Gaps,
 }
 
+struct Outputs {
+    table: Option<OutputFile>,
+    report: Option<OutputFile>,
+}
+
 impl Arguments {
     fn request(&self) -> Result<ForecastRequest> {
         let levels = self.levels.iter().map(|level| level / 100.0).collect();
@@ -157,6 +162,14 @@ impl Arguments {
             settings: ForecastConfig { horizon: self.horizon, levels },
             rule: WindowRule { threshold, ..WindowRule::default() },
             past: self.report.is_some(),
+        })
+    }
+
+    /// Checks the paths of `--out` and `--report`.
+    fn outputs(&self) -> Result<Outputs> {
+        Ok(Outputs {
+            table: OutputFile::optional(self.output.as_deref(), Kind::Forecast, &self.input)?,
+            report: OutputFile::optional(self.report.as_deref(), Kind::Report, &self.input)?,
         })
     }
 
@@ -208,13 +221,10 @@ fn forecast_table(
     input: &Path,
     bar: &ProgressBar,
 ) -> Result<()> {
+    let outputs = arguments.outputs()?;
     let windows = read(input, request.grid, bar)?;
     let all = windows.len();
-    let mut output = arguments.output.as_deref().map(create).transpose()?;
-    let to_terminal = arguments.output.is_none();
-    if let Some(output) = &mut output {
-        output.write_all(header(&request.settings.levels).as_bytes())?;
-    }
+    let mut table = header(&request.settings.levels);
 
     bar.set_length(all as u64);
     bar.set_message("forecasting");
@@ -227,8 +237,8 @@ fn forecast_table(
         bar.inc(1);
         critical += result.critical.len();
         weak += usize::from(result.forecast.weak);
-        if let Some(output) = &mut output {
-            output.write_all(rows(&result, request.grid).as_bytes())?;
+        if outputs.table.is_some() {
+            table += &rows(&result, request.grid);
         }
         if results.len() < MAX_SERIES {
             results.push(result);
@@ -236,16 +246,11 @@ fn forecast_table(
     }
     bar.finish_and_clear();
 
-    if let Some(mut output) = output {
-        output.flush()?;
+    if let Some(file) = outputs.report {
+        file.write(page(&results, all, &input.display().to_string(), &[]))?;
     }
-    if let Some(path) = &arguments.report {
-        let text = page(&results, all, &input.display().to_string(), &[]);
-        std::fs::write(path, text).with_context(|| path.display().to_string())?;
-    }
-    if to_terminal {
-        return output::print_forecasts(&results, all);
-    }
+    let Some(file) = outputs.table else { return output::print_forecasts(&results, all) };
+    file.write(table)?;
     let windows = plural(critical as u64, "critical window", "critical windows");
     eprintln!("{all} series forecast ({weak} with low confidence), {windows}");
     Ok(())
@@ -271,14 +276,6 @@ fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<SeriesWindow>>
         eprintln!("watchfire: {input}: {problem}");
     }
     read.with_context(|| path.display().to_string())
-}
-
-fn create(path: &Path) -> Result<Box<dyn Write>> {
-    if path == Path::new("-") {
-        return Ok(Box::new(BufWriter::new(platform::process::stdout())));
-    }
-    let file = File::create(path).with_context(|| path.display().to_string())?;
-    Ok(Box::new(BufWriter::new(file)))
 }
 
 fn run_backtest(

@@ -1,11 +1,12 @@
 //! `watchfire generate`: writes reproducible synthetic logs with labelled attack campaigns.
 
 use crate::options::{TimeUnit, parse_time};
+use crate::output_file::{Kind, OutputFile};
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use domain::Timestamp;
 use std::collections::BTreeMap;
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
 use traffic::services::{self, ServiceTraffic};
@@ -142,7 +143,12 @@ pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
     scenario.validate()?;
 
     let dir = &arguments.out;
-    std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
+    fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
+    let labels_file = OutputFile::new(&labels_path(dir), Kind::Labels, [])?;
+    ensure_only_generated_logs(dir)?;
+    // Until the logs are complete, empty labels mark them as generated.
+    labels_file.write("")?;
+
     let mut lines = 0;
     let mut campaigns = Vec::new();
     if !formats.is_empty() {
@@ -151,13 +157,47 @@ pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
     if !service_logs.is_empty() {
         lines += write_services(dir, &scenario, &service_logs)?;
     }
-    labels::write(&mut File::create(labels_path(dir))?, &campaigns)?;
+    labels_file.write_with(|out| Ok(labels::write(out, &campaigns)?))?;
 
     let describe = |label: &Label| {
         let actors: Vec<String> = label.actors.iter().map(ToString::to_string).collect();
         format!("{}: {} records by {}", label.kind.name(), label.records, actors.join(", "))
     };
     Ok((lines, campaigns.iter().map(describe).collect()))
+}
+
+/// Fails if `dir` has a real log under a name that a generated one may get.
+///
+/// Their content does not tell them apart. The labels do, because a run writes them last.
+fn ensure_only_generated_logs(dir: &Path) -> Result<()> {
+    let labels = fs::metadata(labels_path(dir)).ok();
+    let is_generated = |log: &fs::Metadata| match &labels {
+        Some(labels) => labels.len() == 0 || log.modified().ok() <= labels.modified().ok(),
+        None => false,
+    };
+
+    let streams = Format::ALL.iter().flat_map(|(_, format)| format.streams(Labelling::Unlabelled));
+    let services = services::LOGS.iter().map(|(_, file)| (*file).to_owned());
+    for name in streams.map(|(name, _)| name).chain(services) {
+        let path = dir.join(name);
+        let Ok(log) = fs::symlink_metadata(&path) else { continue };
+        ensure!(
+            log.is_file() && is_generated(&log),
+            "{} is not from an earlier run of `generate`, or has changed since; choose another \
+             directory, or remove the file",
+            path.display()
+        );
+    }
+    Ok(())
+}
+
+/// Creates a log as a new file, so that hard links to an earlier one keep their content.
+fn create_log(path: &Path) -> Result<BufWriter<File>> {
+    let name = || path.display().to_string();
+    if path.exists() {
+        fs::remove_file(path).with_context(name)?;
+    }
+    Ok(BufWriter::new(File::create_new(path).with_context(name)?))
 }
 
 /// Writes the network, logon and host logs. Returns the number of records and the campaigns.
@@ -173,7 +213,7 @@ fn write_traffic(
         let labelling =
             if arguments.labelled { Labelling::Labelled } else { Labelling::Unlabelled };
         for (file, mut writer) in format.streams(labelling) {
-            let mut file = BufWriter::new(File::create(dir.join(file))?);
+            let mut file = create_log(&dir.join(file))?;
             writer.begin(&mut file, scenario.start)?;
             streams.push((file, writer));
         }
@@ -197,9 +237,7 @@ fn write_traffic(
 fn write_services(dir: &Path, scenario: &Scenario, logs: &ServiceLogs) -> Result<u64> {
     let mut files = BTreeMap::new();
     for (log, file) in logs {
-        let path = dir.join(file);
-        let file = File::create(&path).with_context(|| path.display().to_string())?;
-        files.insert(*log, BufWriter::new(file));
+        files.insert(*log, create_log(&dir.join(file))?);
     }
 
     let mut lines = 0;

@@ -2,6 +2,7 @@
 
 use crate::exit;
 use crate::options::parse_time;
+use crate::output_file::{Kind, OutputFile};
 use crate::prompt::{ClusterArgs, emit};
 use admin::FindingSource;
 use anyhow::Result;
@@ -67,9 +68,11 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
     let pdf = args.out.join(format!("{name}.pdf"));
     let csv = args.out.join(format!("{name}.csv"));
     let brand = super::tenants::brand(&args.common.open()?).await?;
-    // Both files are readable only by their owner.
-    host::files::write_private(&pdf, &export::evidence_pdf(&evidence, &brand))?;
-    host::files::write_private(&csv, &export::evidence_csv(&evidence))?;
+    host::files::create_private_dir(&args.out)?;
+    let document = OutputFile::new(&pdf, Kind::EvidenceDocument, [])?;
+    let table = OutputFile::new(&csv, Kind::EvidenceTable, [])?;
+    document.write(export::evidence_pdf(&evidence, &brand))?;
+    table.write(export::evidence_csv(&evidence))?;
 
     for problem in &evidence.incomplete {
         eprintln!("watchfire: incomplete: {problem}");

@@ -4,9 +4,10 @@ mod processes;
 
 use crate::dates::DateArgs;
 use crate::networks::NetworkArgs;
+use crate::output_file::{Kind, OutputFile};
 use crate::parser_files::ParserArgs;
 use crate::paths;
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
 use clap::Args;
 use learning::{CLASS_MIN_ROWS, TrainingConfig};
 use models::bundle::Bundle;
@@ -52,6 +53,7 @@ pub struct Arguments {
 }
 
 pub async fn run(arguments: Arguments) -> Result<()> {
+    let output = OutputFile::new(&arguments.output, Kind::Bundle, &arguments.paths)?;
     let pretrained = arguments.processes.models()?;
     let (bundle, events) = if arguments.paths.is_empty() {
         eprintln!(
@@ -66,7 +68,7 @@ pub async fn run(arguments: Arguments) -> Result<()> {
 
     let bytes = bundle.encode()?;
     let path = arguments.output.display();
-    std::fs::write(&arguments.output, &bytes).with_context(|| path.to_string())?;
+    output.write(&bytes)?;
     println!("trained on {events} events; wrote the bundle to {path} ({} bytes)", bytes.len());
     crate::commands::models::show(&pipeline::recorder::describe(&bundle));
     println!("next: watchfire detect --model {path} PATH");

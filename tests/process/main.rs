@@ -42,6 +42,7 @@ mod memory;
 mod networks;
 mod ordinary_activity;
 mod ordinary_days;
+mod outputs;
 mod packets;
 mod parallel_decoding;
 mod parsers;

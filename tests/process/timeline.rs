@@ -156,16 +156,6 @@ fn hostile_text_stays_text_in_csv_and_in_the_picture() {
 }
 
 #[test]
-fn timeline_never_overwrites_a_log() {
-    let temp = workspace([process(0, "a.exe", "marked")]);
-
-    let refused = run(temp.path(), &["detect", ".", "--no-state", "--timeline", "events.json"]);
-
-    assert!(text(&refused.stderr).contains("would overwrite"), "{refused:?}");
-    assert!(fs::read_to_string(temp.path().join("events.json")).unwrap().contains("marked"));
-}
-
-#[test]
 fn windows_connections_have_their_host_and_direction() {
     let record = |millis, fields: Value| {
         let mut record = process(millis, "a.exe", "marked");

@@ -44,9 +44,7 @@ use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
 use pipeline::dispatcher::ShardDispatcher;
 use pipeline::inputs::{Input, follow_position, start_time};
 use pipeline::reader::{self, InputOpener, InputReader, InputSummary, MAX_MERGED_INPUTS};
-use pipeline::recorder::{
-    self, Bundles, NEWEST_CHECKPOINT, RecorderHandle, StoreRecorder, write_findings,
-};
+use pipeline::recorder::{self, Bundles, NEWEST_CHECKPOINT, RecorderHandle, StoreRecorder};
 use pipeline::supervision_tree::{self, Node, PipelineDeps};
 use pipeline::training;
 use report::model::RunReport;
@@ -76,8 +74,6 @@ pub enum Error {
     Baseline(#[from] training::Error),
     #[error("{path}: {source}")]
     Output { path: PathBuf, source: std::io::Error },
-    #[error("cannot write the findings: {0}")]
-    Write(std::io::Error),
     #[error(transparent)]
     Input(#[from] pipeline::inputs::Error),
     #[error("cannot start the pipeline: {0}")]
@@ -143,7 +139,8 @@ pub struct RunRequest {
     pub disabled_models: BTreeSet<DetectorKind>,
     /// Loaded from the state file, if there is one.
     pub exceptions: Arc<Exceptions>,
-    /// The findings output file, or `-` for standard output.
+    /// The file to which a follower streams its findings, or `-` for standard output. Any other run
+    /// only returns them in its report.
     pub output: Option<PathBuf>,
     pub observers: Vec<Arc<dyn VerdictObserver>>,
     /// The times of the events to analyze.
@@ -240,11 +237,9 @@ pub async fn run(
         request.exceptions = Arc::new(compile_exceptions(store.view()?.exceptions()?));
     }
 
-    let mut output = open_output(&request, store.as_deref())?;
     // This prefix separates the ledger entries of repeated runs over the same files.
     let run = (!request.follow).then(|| format!("run {}/", started.micros()));
-    // A follower streams its findings. Any other run writes them at its end.
-    let stream = output.take_if(|_| request.follow);
+    let stream = open_output(&request, store.as_deref())?;
     let recorder = StoreRecorder::new(store.clone(), stream, run, request.source_names(), started);
     let recorder = RecorderHandle(Arc::new(recorder));
 
@@ -292,9 +287,6 @@ pub async fn run(
     if request.follow {
         // Leave out the findings that were resumed but have not changed.
         totals.findings = std::mem::take(&mut recorded.findings).into_values().collect();
-    }
-    if let Some(output) = &mut output {
-        write_findings(output, &totals.findings, &recorded.examples).map_err(Error::Write)?;
     }
 
     let (progress, _) = reading.read();
@@ -451,13 +443,13 @@ fn open_output(
     request: &RunRequest,
     store: Option<&Store>,
 ) -> Result<Option<FindingsOutput>, Error> {
-    let Some(path) = &request.output else { return Ok(None) };
+    let Some(path) = request.output.as_ref().filter(|_| request.follow) else { return Ok(None) };
     let opened = match store {
         _ if path.as_os_str() == "-" => Ok(FindingsOutput::stdout()),
-        Some(store) if request.follow => {
+        Some(store) => {
             FindingsOutput::resume(path, store.view()?.checkpoint(&checkpoint_name(path))?)
         }
-        _ => FindingsOutput::create(path),
+        None => FindingsOutput::create(path),
     };
     opened.map(Some).map_err(|source| Error::Output { path: path.clone(), source })
 }

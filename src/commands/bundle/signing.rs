@@ -1,5 +1,6 @@
 //! `watchfire bundle sign` and `trust`.
 
+use crate::output_file::{Kind, OutputFile};
 use crate::prompt::{ClusterArgs, emit};
 use anyhow::{Context as _, Result, anyhow};
 use clap::Args;
@@ -54,7 +55,7 @@ pub fn sign(SignArgs { file, key }: &SignArgs) -> Result<()> {
 
     let signature = key.sign(blake3::hash(&bundle).as_bytes());
     let path = signature_file(file);
-    host::files::write(&path, format!("{signature}\n").as_bytes())?;
+    OutputFile::new(&path, Kind::Signature, [file])?.write(format!("{signature}\n"))?;
     println!("wrote {}, which `bundle register` sends along", path.display());
     println!("trust its key once with: watchfire bundle trust {} --name NAME", signature.signer);
     Ok(())

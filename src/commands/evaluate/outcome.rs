@@ -1,10 +1,19 @@
 //! Evaluation output: a CSV file with one line per row, and a human-readable summary.
 
+use crate::output_file::{Kind, OutputFile};
 use anyhow::{Context, Result};
 use learning::evaluation::metrics::{Confusion, RankingMetrics, bootstrap_interval};
 use learning::evaluation::units::ScoredUnits;
 use std::fmt::Write as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+/// Checks the path of `--scores`, and creates its directory.
+pub fn scores_file(path: &Path, inputs: &[&PathBuf]) -> Result<OutputFile> {
+    if let Some(dir) = path.parent() {
+        std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
+    }
+    OutputFile::new(path, Kind::Scores, inputs.iter().copied())
+}
 
 pub struct EvaluationOutcome<'a> {
     /// The name of each scored session or block, in the order of `positive` and `scored`.
@@ -20,7 +29,7 @@ pub struct EvaluationOutcome<'a> {
 impl EvaluationOutcome<'_> {
     /// Writes `row,label,score,verdict` and the detector's tail, which says how rarely benign rows
     /// score as high: 3 means 1 in 10^3.
-    pub fn write(&self, path: &Path) -> Result<()> {
+    pub fn write(&self, file: &OutputFile) -> Result<()> {
         let mut text = format!("row,label,score,verdict,{}\n", self.detector);
         for (i, row) in self.rows.iter().enumerate() {
             let label = if self.positive[i] { self.label } else { "benign" };
@@ -29,11 +38,7 @@ impl EvaluationOutcome<'_> {
             let tail = self.scored.tails[i];
             let _ = writeln!(text, "{row},{label},{score},{verdict},{tail}");
         }
-
-        if let Some(dir) = path.parent() {
-            std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
-        }
-        std::fs::write(path, text).with_context(|| path.display().to_string())
+        file.write(text)
     }
 
     /// Prints ranking metrics and the rates at the detector's own threshold, with 95% confidence

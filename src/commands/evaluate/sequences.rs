@@ -1,7 +1,7 @@
 //! `watchfire evaluate sequences`: evaluates the sequence detector on sessions of event IDs, as
 //! produced by log parsers.
 
-use super::outcome::EvaluationOutcome;
+use super::outcome::{EvaluationOutcome, scores_file};
 use anyhow::{Result, bail};
 use domain::DetectorKind;
 use learning::evaluation::sequences::{Session, evaluate};
@@ -49,6 +49,9 @@ fn read(path: &Path) -> Result<Vec<Session>> {
 }
 
 pub fn run(arguments: &Args) -> Result<()> {
+    let inputs = [&arguments.train, &arguments.normal, &arguments.abnormal];
+    let scores = scores_file(&arguments.scores, &inputs)?;
+
     let training = read(&arguments.train)?;
     let mut sessions = read(&arguments.normal)?;
     let normal = sessions.len();
@@ -65,7 +68,7 @@ pub fn run(arguments: &Args) -> Result<()> {
         detector: DetectorKind::Sequence.name(),
         scored,
     };
-    outcome.write(&arguments.scores)?;
+    outcome.write(&scores)?;
     println!("trained on {} sessions, scored {} in {elapsed:.2?}", training.len(), sessions.len());
     outcome.print(arguments.seed)
 }

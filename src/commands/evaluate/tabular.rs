@@ -9,6 +9,7 @@
 mod files;
 mod output;
 
+use crate::output_file::{Kind, OutputFile};
 use crate::prompt::progress_bar;
 use anyhow::{Context, Result, bail};
 use domain::{DetectorKind, EventBatch, EventClass};
@@ -27,7 +28,7 @@ use models::calibration::Budget;
 use models::detectors::bayes::posterior::ClassProbability;
 use report::evaluation::{EvaluationInputs, evaluation};
 use std::collections::BTreeMap;
-use std::io::Write as _;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -100,6 +101,10 @@ pub struct Args {
 }
 
 pub fn run(arguments: &Args) -> Result<()> {
+    let tables = [&arguments.train, &arguments.test];
+    let scores = OutputFile::new(&arguments.scores, Kind::Scores, tables)?;
+    let report = OutputFile::optional(arguments.report.as_deref(), Kind::Report, tables)?;
+
     let bar = progress_bar(None, "{spinner} {msg} {elapsed}");
     bar.enable_steady_tick(std::time::Duration::from_millis(120));
     bar.set_message(format!("reading {}", arguments.train.display()));
@@ -119,8 +124,9 @@ pub fn run(arguments: &Args) -> Result<()> {
     let scored = score_rows(arguments, &trained, &rows, &bar);
     bar.set_message("computing metrics");
     let predictions = classify(arguments, &trained, &rows, &scored)?;
-    write_scores(arguments, &test.sheet, &scored, predictions.as_deref())
-        .with_context(|| arguments.scores.display().to_string())?;
+    scores.write_with(|out| {
+        write_scores(out, arguments, &test.sheet, &scored, predictions.as_deref())
+    })?;
 
     let benign = BenignLabel::new(&test.sheet, column, arguments);
     let labels: Vec<&str> =
@@ -130,13 +136,12 @@ pub fn run(arguments: &Args) -> Result<()> {
     bar.set_message("fitting baselines");
     add_baselines(arguments, &trained, &rows, &labels, &mut measured);
 
-    if let Some(path) = &arguments.report {
+    if let Some(report) = report {
         let subject = EvaluationInputs {
             train: arguments.train.display().to_string(),
             test: arguments.test.display().to_string(),
         };
-        std::fs::write(path, evaluation(&measured, &subject))
-            .with_context(|| path.display().to_string())?;
+        report.write(evaluation(&measured, &subject))?;
     }
     if arguments.reasons
         && let Some(block) = rows.block()
@@ -409,19 +414,12 @@ fn score_rows(
 /// rows that score as high. With `predictions`, the columns `named` and `sure` hold the predicted
 /// attack label and its probability.
 fn write_scores(
+    out: &mut dyn Write,
     arguments: &Args,
     sheet: &Sheet,
     scored: &[ScoredRow],
     predictions: Option<&[Option<ClassProbability>]>,
 ) -> Result<()> {
-    let path = &arguments.scores;
-    let out: Box<dyn std::io::Write> = if path.as_os_str() == "-" {
-        Box::new(platform::process::stdout())
-    } else {
-        Box::new(std::fs::File::create(path)?)
-    };
-    let mut out = std::io::BufWriter::new(out);
-
     let row_column = sheet.column(table::ROW).ok();
     let label = sheet.column(&arguments.label)?;
     let kinds: Vec<DetectorKind> = DetectorKind::PER_EVENT
@@ -461,5 +459,5 @@ fn write_scores(
         }
         writeln!(out)?;
     }
-    Ok(out.flush()?)
+    Ok(())
 }

@@ -1,7 +1,7 @@
 //! `watchfire evaluate users`: evaluates masquerader detection on the command histories of
 //! accounts.
 
-use super::outcome::EvaluationOutcome;
+use super::outcome::{EvaluationOutcome, scores_file};
 use anyhow::{Context, Result, bail};
 use domain::DetectorKind;
 use learning::evaluation::users::{AccountCommands, evaluate};
@@ -100,6 +100,7 @@ fn read_accounts(dir: &Path, labels: &Labels, clean: usize) -> Result<Vec<Accoun
 }
 
 pub fn run(arguments: &Args) -> Result<()> {
+    let scores = scores_file(&arguments.scores, &[&arguments.labels])?;
     let labels = read_labels(&arguments.labels, arguments.clean)?;
     let accounts = read_accounts(&arguments.commands, &labels, arguments.clean)?;
     let start = Instant::now();
@@ -121,7 +122,7 @@ pub fn run(arguments: &Args) -> Result<()> {
         detector: DetectorKind::Users.name(),
         scored,
     };
-    outcome.write(&arguments.scores)?;
+    outcome.write(&scores)?;
     let accounts = accounts.len();
     let blocks = keys.len();
     println!("trained on {accounts} accounts, scored {blocks} blocks in {elapsed:.2?}");

@@ -18,7 +18,7 @@ use report::forecasting::{
     OutlookQuery, SeriesForecast, format_compact, header, rows, series_label, table,
 };
 use report::forecasts::{MAX_SERIES, page};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 #[derive(clap::Args)]
 pub struct FindingForecastArgs {
@@ -132,6 +132,7 @@ impl FindingForecastArgs {
 pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
     // These are the options that go with `--findings`.
     let args = &arguments.seen;
+    let outputs = arguments.outputs()?;
     let query = args.query()?;
     let (ForecastResponse { outlooks, core_micros, minutes_per_finding }, origin) =
         crate::block_on(args.fetch(&query))?;
@@ -165,13 +166,12 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
         None => Vec::new(),
     };
 
-    if let Some(path) = &arguments.output {
-        write_csv(path, &results)?;
+    if let Some(file) = outputs.table {
+        file.write(to_csv(&results))?;
     }
-    if let Some(path) = &arguments.report {
+    if let Some(file) = outputs.report {
         let shown = &results[..results.len().min(MAX_SERIES)];
-        let text = page(shown, results.len(), &format!("counts from {origin}"), &capacity);
-        std::fs::write(path, text).with_context(|| path.display().to_string())?;
+        file.write(page(shown, results.len(), &format!("counts from {origin}"), &capacity))?;
     }
 
     if arguments.output.is_none() {
@@ -190,16 +190,12 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
     Ok(())
 }
 
-fn write_csv(path: &Path, results: &[SeriesForecast]) -> Result<()> {
+fn to_csv(results: &[SeriesForecast]) -> String {
     let bands = results.first().into_iter().flat_map(|result| &result.forecast.bands);
     let levels: Vec<f64> = bands.map(|band| band.level).collect();
 
-    let mut output = super::create(path)?;
-    output.write_all(header(&levels).as_bytes())?;
-    for result in results {
-        output.write_all(rows(result, Grid::HOURLY).as_bytes())?;
-    }
-    Ok(output.flush()?)
+    let rows: String = results.iter().map(|result| rows(result, Grid::HOURLY)).collect();
+    header(&levels) + &rows
 }
 
 /// Removes each class whose series equals the total, since its forecast would be a duplicate.

@@ -1,5 +1,6 @@
 //! Reads and writes packs, indexes and the record of installed packs, on disk or by URL.
 
+use crate::output_file::{Kind, OutputFile};
 use crate::paths;
 use anyhow::{Context, Result, ensure};
 use formatting::visible;
@@ -83,8 +84,9 @@ pub fn publish(dir: &Path, pack: &Pack) -> Result<PathBuf> {
     index.insert(&pack.manifest);
 
     let path = dir.join(pack.manifest.file_name());
-    host::files::write(&path, &pack.encode()?)?;
-    host::files::write(&file, &serde_json::to_vec_pretty(&index)?)?;
+    std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
+    OutputFile::new(&path, Kind::Pack, [])?.write(pack.encode()?)?;
+    OutputFile::new(&file, Kind::PackIndex, [])?.write(serde_json::to_vec_pretty(&index)?)?;
     Ok(path)
 }
 

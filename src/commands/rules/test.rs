@@ -8,12 +8,13 @@
 use super::cases::{self, is_case_file};
 use super::junit;
 use crate::options::FormatArgs;
+use crate::output_file::{Kind, OutputFile};
 use crate::parser_files::ParserArgs;
 use crate::prompt::print_json;
 use crate::{exit, paths};
 use admin::rules::cases::{Expectation, TestCase};
 use admin::rules::testing::{CaseOutcome, is_same_path, run_case};
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
 use built_in::CASES_SUFFIX;
 use clap::Args;
 use formatting::plural;
@@ -68,6 +69,8 @@ struct Suite {
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+    let inputs = arguments.path.iter().chain(&arguments.rules);
+    let junit_file = OutputFile::optional(arguments.junit.as_deref(), Kind::TestResults, inputs)?;
     let suite = match &arguments.path {
         Some(path) => Suite::from_path(path, &arguments.rules)?,
         None => Suite::shipped()?,
@@ -79,9 +82,8 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
 
     let outcomes: Vec<CaseOutcome> =
         suite.cases.into_iter().map(|case| run_case(&suite.rules, case)).collect();
-    if let Some(file) = &arguments.junit {
-        std::fs::write(file, junit::render(&outcomes))
-            .with_context(|| file.display().to_string())?;
+    if let Some(file) = junit_file {
+        file.write(junit::render(&outcomes))?;
     }
 
     let untested = untested(&suite.rules, &outcomes);

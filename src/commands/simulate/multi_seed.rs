@@ -13,6 +13,7 @@ use super::{
     ExploreArgs, MutantsArgs, Output, REPRODUCIBLE_BUILD, Run, background, load_experiment,
     print_not_modelled, real, single_run,
 };
+use crate::output_file::{Kind, OutputFile};
 use crate::prompt::progress_bar;
 use anyhow::{Context, Result, bail};
 use domain::lock;
@@ -115,6 +116,7 @@ fn run_campaign(
 ) -> Result<RunVerdict> {
     std::fs::create_dir_all(&output.out)
         .with_context(|| format!("cannot create {}", output.out.display()))?;
+    let traces_file = OutputFile::optional(output.traces.as_deref(), Kind::Simulation, [])?;
     if !report::is_reproducible(experiment.world) {
         eprintln!("warning: these runs cannot be replayed; that needs {REPRODUCIBLE_BUILD}");
     }
@@ -150,10 +152,10 @@ fn run_campaign(
     });
     bar.finish_and_clear();
 
-    if let Some(path) = &output.traces {
+    if let Some(file) = traces_file {
         let traces = traces.into_inner().unwrap_or_else(PoisonError::into_inner);
         let lines = traces.iter().map(|(seed, trace)| format!("{seed} {trace:016x}\n"));
-        write_file(path, &lines.collect::<String>())?;
+        file.write(lines.collect::<String>())?;
     }
     let written = write(experiment, &campaign, output)?;
 
@@ -255,9 +257,8 @@ pub fn write_one(
     Ok(written)
 }
 
-/// Writes a file, naming its path in the error.
-pub fn write_file(path: &Path, text: &str) -> Result<()> {
-    std::fs::write(path, text).with_context(|| format!("cannot write {}", path.display()))
+fn write_file(path: &Path, text: &str) -> Result<()> {
+    OutputFile::new(path, Kind::Simulation, [])?.write(text)
 }
 
 pub fn verdict_name(verdict: RunVerdict) -> &'static str {

@@ -9,6 +9,7 @@
 use super::{
     REPRODUCIBLE_BUILD, ReplayArgs, ShrinkArgs, background, multi_seed, print_not_modelled, real,
 };
+use crate::output_file::{Kind, OutputFile};
 use anyhow::{Context, Result, bail};
 use simulations::experiment::WorldKind;
 use simulations::in_process;
@@ -239,13 +240,15 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
         arguments.report.with_file_name(format!("{stem}-small.json"))
     });
     let small = simulations::report::build(&run, &file.experiment, None);
-    let out = out.with_extension("json");
-    multi_seed::write_file(&out, &serde_json::to_string(&small)?)?;
-    println!("  {}: the report, for `replay`", out.display());
+    let write = |path: &Path, text: String| {
+        OutputFile::new(path, Kind::Simulation, [&arguments.report])?.write(text)
+    };
+    let report = out.with_extension("json");
+    let experiment = out.with_extension("toml");
 
-    let out = out.with_extension("toml");
-    let regression = shrunk.regression(&file.experiment)?;
-    multi_seed::write_file(&out, &regression)?;
-    println!("  {}: the experiment, for `run` with any version of Watchfire", out.display());
+    write(&report, serde_json::to_string(&small)?)?;
+    println!("  {}: the report, for `replay`", report.display());
+    write(&experiment, shrunk.regression(&file.experiment)?)?;
+    println!("  {}: the experiment, for `run` with any version of Watchfire", experiment.display());
     Ok(RunVerdict::Fail)
 }

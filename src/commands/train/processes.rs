@@ -1,5 +1,6 @@
 //! The options of `watchfire train` that train the model of process starts on a labelled table.
 
+use crate::output_file::{Kind, OutputFile};
 use crate::paths;
 use anyhow::{Context, Result, bail};
 use clap::Args;
@@ -54,13 +55,16 @@ impl ProcessArgs {
     /// Returns the built-in models, with new weights if a table is given.
     pub fn models(&self) -> Result<PretrainedModels> {
         let Some(table) = &self.process_table else { return Ok(PretrainedModels::built_in()?) };
+        let output =
+            OutputFile::optional(self.process_weights.as_deref(), Kind::ProcessWeights, [table])?;
+
         let rows = self.read_rows(table)?;
         let starts: Vec<_> = rows.iter().map(Row::to_start).collect();
         let weights = train(&starts).with_context(|| table.display().to_string())?;
         println!("trained the model of process starts on {} rows", rows.len());
 
-        if let Some(path) = &self.process_weights {
-            std::fs::write(path, &weights).with_context(|| path.display().to_string())?;
+        if let Some(output) = output {
+            output.write(&weights)?;
         }
         Ok(PretrainedModels::with_process_weights(&weights)?)
     }

@@ -64,13 +64,13 @@ async fn sparse_log_does_not_advance_windows_early() {
 }
 
 async fn one_shot(log: &Path, shards: usize, output: &Path) -> RunReport {
-    let request = RunRequest {
-        shards,
-        output: Some(output.to_owned()),
-        ..request(vec![RunInput::file(log.to_owned())])
-    };
+    let request = RunRequest { shards, ..request(vec![RunInput::file(log.to_owned())]) };
     let (_stop, stopped) = watch::channel(false);
-    run(request, stopped, |_| {}).await.unwrap()
+    let report = run(request, stopped, |_| {}).await.unwrap();
+
+    let mut file = std::fs::File::create(output).unwrap();
+    pipeline::recorder::write_findings(&mut file, &report.findings, &report.examples).unwrap();
+    report
 }
 
 #[tokio::test(flavor = "multi_thread")]

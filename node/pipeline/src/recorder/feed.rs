@@ -39,25 +39,19 @@ pub trait FindingWriter: Send {
     fn position(&self) -> (String, Vec<u8>);
 }
 
-/// The number of findings that a finite run formats and writes at a time.
-const FINDINGS_PER_WRITE: usize = 200;
-
-/// Writes the findings of a finite run, oldest first.
+/// Writes the findings of a finite run as OCSF, one JSON object per line and oldest first.
 pub fn write_findings(
-    writer: &mut dyn FindingWriter,
+    out: &mut dyn io::Write,
     findings: &[Finding],
     examples: &ExampleStore,
 ) -> io::Result<()> {
     let mut sorted: Vec<&Finding> = findings.iter().collect();
     sorted.sort_by_key(|finding| (finding.first_seen, finding.id));
 
-    for chunk in sorted.chunks(FINDINGS_PER_WRITE) {
-        let change = |finding| FindingChange::new(Activity::Create, finding, examples);
-        match writer.write(&chunk.iter().copied().map(change).collect::<Vec<_>>()) {
-            // The analysis is complete, so a closed pipe (as with `head`) is not an error.
-            Err(error) if error.kind() == io::ErrorKind::BrokenPipe => break,
-            other => other?,
-        }
+    for finding in sorted {
+        let examples = examples.get(finding.id);
+        let line = findings::to_ocsf_line(finding, &examples, host::VERSION, Activity::Create);
+        writeln!(out, "{}", formatting::escape_controls(&line))?;
     }
     Ok(())
 }

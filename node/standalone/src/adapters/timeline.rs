@@ -10,9 +10,8 @@ use features::FeatureBatch;
 use report::timeline_file::TimelineFormat;
 use sorter::Sorter;
 use std::collections::BTreeMap;
-use std::fs::File;
-use std::io::{self, BufWriter, Write as _};
-use std::path::{Path, PathBuf};
+use std::io::{self, Write};
+use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -21,31 +20,29 @@ const RUN_BYTES: usize = 8 << 20;
 
 /// The timeline of a run. It must be among the run's observers.
 pub struct TimelineFile {
-    path: PathBuf,
+    format: TimelineFormat,
     /// The first failure replaces the sorter, because a timeline must not have a silent gap.
     sorter: Mutex<io::Result<Sorter>>,
 }
 
 impl TimelineFile {
-    /// Checks that `path` can be written. An existing file keeps its content until the run ends.
-    pub fn create(path: &Path) -> io::Result<Self> {
-        let is_regular =
-            File::options().create(true).append(true).open(path)?.metadata()?.is_file();
-
+    /// Starts a timeline that is meant for `path`. The file itself is left to the caller.
+    pub fn for_path(path: &Path) -> io::Result<Self> {
         // The usual temporary directory is often in memory, so the sorter's file goes beside the
         // output if possible. It does not if the output is a pipe or a device.
-        let resolved = path.canonicalize().ok().filter(|_| is_regular);
+        let resolved = match path.canonicalize() {
+            Ok(existing) => Some(existing).filter(|existing| existing.is_file()),
+            Err(_) => std::path::absolute(path).ok().filter(|_| !path.exists()),
+        };
         let beside = resolved.and_then(|path| tempfile::tempfile_in(path.parent()?).ok());
         let scratch = beside.map_or_else(tempfile::tempfile, Ok)?;
-        Ok(Self { path: path.to_owned(), sorter: Mutex::new(Ok(Sorter::new(scratch, RUN_BYTES))) })
+
+        let sorter = Mutex::new(Ok(Sorter::new(scratch, RUN_BYTES)));
+        Ok(Self { format: TimelineFormat::for_path(path), sorter })
     }
 
-    pub fn path(&self) -> &Path {
-        &self.path
-    }
-
-    /// Writes the file, and returns the number of its rows.
-    pub fn finish(&self, incidents: &[Incident]) -> io::Result<u64> {
+    /// Writes the rows, and returns their number.
+    pub fn finish(&self, incidents: &[Incident], out: &mut dyn Write) -> io::Result<u64> {
         let finished = Err(io::Error::other("the timeline is already written"));
         let sorter = std::mem::replace(&mut *lock(&self.sorter), finished)?;
 
@@ -54,17 +51,14 @@ impl TimelineFile {
             incident_ids.extend(incident.findings.iter().map(|id| (*id, incident.id.as_str())));
         }
 
-        let format = TimelineFormat::for_path(&self.path);
-        let mut out = BufWriter::new(File::create(&self.path)?);
         let mut rows = 0;
-        format.write_header(&mut out)?;
+        self.format.write_header(out)?;
         sorter.finish(|matched| {
             let incident = matched.finding.and_then(|id| incident_ids.get(&id).copied());
             // A match is one event, and gets a row for each rule or model that it triggered.
             rows += matched.causes.len() as u64;
-            format.write_match(&mut out, matched, incident.unwrap_or_default())
+            self.format.write_match(out, matched, incident.unwrap_or_default())
         })?;
-        out.flush()?;
         Ok(rows)
     }
 }
