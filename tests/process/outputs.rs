@@ -2,7 +2,7 @@
 
 use crate::os::signal;
 use crate::support::command::{run, run_line, text, wait_for_exit, watchfire};
-use crate::support::logs::failure;
+use crate::support::logs::{failure, sshd};
 use crate::support::wait::until;
 use serde_json::Value;
 use std::fs::{self, File, Permissions};
@@ -202,4 +202,17 @@ fn follower_appends_only_to_findings_and_does_not_follow_them() {
     }
     assert!(read(dir, "case/found.jsonl").contains("45.3.0.5"));
     assert_refused(dir, "detect --follow --out case/auth.log case/db.log", "case/auth.log");
+}
+
+#[test]
+fn csv_has_no_formula_after_a_semicolon() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    let guess = |secs| sshd(secs, "web1", "Failed password for x;=5+5; from 45.2.0.3");
+    write(dir, "auth.log", &(0..40).map(guess).collect::<String>());
+    run_line(dir, "detect auth.log --no-state --timeline timeline.csv");
+
+    for table in [read(dir, "timeline.csv"), run_line(dir, "search * auth.log --output csv")] {
+        assert!(table.contains("=5+5") && !table.contains(";="), "{table}");
+    }
 }

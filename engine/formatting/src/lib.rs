@@ -137,10 +137,19 @@ pub fn visible_record(text: &str) -> String {
 
 /// Sanitizes a CSV cell for both terminals and spreadsheets. Tabs and line feeds remain, and an
 /// apostrophe keeps the text from running as a formula. Quoting is left to the caller.
+///
+/// In much of Europe, spreadsheets split at semicolons instead of commas. They then miss the quotes
+/// around a cell, so each semicolon or line feed in it starts another cell.
 pub fn spreadsheet_cell(text: &str) -> String {
-    let guard = if text.starts_with(['=', '+', '-', '@', '\t', '\r']) { "'" } else { "" };
-    let lines: Vec<String> = text.split('\n').map(visible_record).collect();
-    format!("{guard}{}", lines.join("\n"))
+    let mut cell = String::with_capacity(text.len());
+    for part in text.split_inclusive([';', '\n']) {
+        // A spreadsheet removes the quotes at the start of a cell.
+        if part.trim_start_matches('"').starts_with(['=', '+', '-', '@', '\t', '\r']) {
+            cell.push('\'');
+        }
+        cell.push_str(part);
+    }
+    cell.split('\n').map(visible_record).collect::<Vec<_>>().join("\n")
 }
 
 /// Escapes the characters that a terminal would execute, or that reorder a line. Tabs and line ends
@@ -209,6 +218,8 @@ mod tests {
     fn csv_formulas_are_escaped() {
         assert_eq!(spreadsheet_cell("=cmd|' /C calc'!A0"), "'=cmd|' /C calc'!A0");
         assert_eq!(spreadsheet_cell("10.0.0.1"), "10.0.0.1");
+        assert_eq!(spreadsheet_cell("x;=5+5;\"@a\n+b"), "x;'=5+5;'\"@a\n'+b");
+        assert_eq!(spreadsheet_cell("cd /; ls -l;id"), "cd /; ls -l;id");
     }
 
     #[test]
