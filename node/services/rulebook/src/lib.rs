@@ -14,6 +14,7 @@ mod replay;
 mod rule;
 mod store;
 pub mod testing;
+mod updates;
 
 pub use catalog::{AddedRule, MAX_TEXT_BYTES, RuleCatalog, RuleChange, RuleError, RuleTest};
 pub use coverage::{TacticCoverage, TechniqueCoverage};

@@ -80,10 +80,11 @@ pub fn keep_active(mut files: RuleFiles) -> Result<RuleFiles, PublishedError> {
 }
 
 /// Returns whether a YAML file contains Sigma rules that are neither deprecated nor unsupported.
+/// `logsource` counts too, so that a rule that was cut short is reported instead of ignored.
 fn has_active_rules(text: &str) -> bool {
     let has = |prefixes: &[&str]| {
         text.lines().any(|line| prefixes.iter().any(|prefix| line.starts_with(prefix)))
     };
-    has(&["detection:", "correlation:", "filter:"])
+    has(&["logsource:", "detection:", "correlation:", "filter:"])
         && !has(&["status: deprecated", "status: unsupported"])
 }

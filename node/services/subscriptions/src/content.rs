@@ -147,7 +147,7 @@ impl Refresh {
         let bytes = self.download(self.url(), published::MAX_ARCHIVE_BYTES)?;
         let files = published::keep_active(published::read_download(bytes, "rules.yml")?)?;
         // Without an origin, `rules update` skips the source, and the URL stays secret.
-        let source = RuleSource {
+        let mut source = RuleSource {
             from: String::new(),
             license: license.to_owned(),
             files,
@@ -166,6 +166,11 @@ impl Refresh {
         }
 
         let mut store = self.documents.parse(RULES, RuleStore::from_json)?;
+        if let Some(earlier) = store.sources.get(name)
+            && let kept @ 1.. = source.keep_working_rules(earlier).len()
+        {
+            summary += &format!("; kept the last working version of {kept}");
+        }
         store.sources.insert(name.clone(), source);
         let changes = Vec::from_iter(self.documents.change(RULES, store.into_json())?);
         Ok(Update { summary, changes, ..Update::default() })
