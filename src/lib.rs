@@ -99,7 +99,8 @@ A range starts at --since and ends just before --until. Dates are in UTC.
 --output selects the format of what is printed, and --out names a file or directory to write.
 
 Exit codes: 0 completed, 1 failed, 2 usage error, 3 --fail-on met,
-  4 `explain --verify` or `audit verify` failed, 130 interrupted.";
+  4 `explain --verify` or `audit verify` failed, 5 incomplete (see --allow-incomplete),
+  130 interrupted.";
 
 const COMPLETIONS_HELP: &str = "\
 Examples:
@@ -357,7 +358,7 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Bench(arguments) => return bench::run(&arguments),
         #[cfg(feature = "simulate")]
         Command::Simulate(command) => return Ok(simulate::run(&command)),
-        Command::Search(arguments) => commands::search::run(&arguments)?,
+        Command::Search(arguments) => return commands::search::run(&arguments),
         Command::Tail(arguments) => commands::tail::run(&arguments)?,
         Command::Mcp(arguments) => block_on(commands::mcp::run(&arguments))?,
         Command::Label(arguments) => block_on(label::run(&arguments))?,
@@ -365,12 +366,12 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Collectors(command) => block_on(commands::collectors::run(&command))?,
         Command::Subscriptions(command) => block_on(commands::subscriptions::run(&command))?,
         Command::Notify(command) => block_on(notify::run(&command))?,
-        Command::Indicators(command) => indicators::run(&command)?,
+        Command::Indicators(command) => return indicators::run(&command),
         Command::Context(command) => commands::context::run(&command)?,
-        Command::Train(arguments) => block_on(train::run(arguments))?,
+        Command::Train(arguments) => return block_on(train::run(arguments)),
         Command::Models(arguments) => models::run(&arguments)?,
-        Command::Evaluate(command) => evaluate::run(&command)?,
-        Command::Forecast(arguments) => forecast::run(&arguments)?,
+        Command::Evaluate(command) => return evaluate::run(&command),
+        Command::Forecast(arguments) => return forecast::run(&arguments),
         Command::Generate(arguments) => generate::run(&arguments)?,
         Command::Setup(arguments) => commands::setup::run(&arguments)?,
         Command::Up(arguments) => up::run(&arguments)?,

@@ -21,7 +21,7 @@ use std::ops::RangeInclusive;
 use std::process::ExitCode;
 
 /// The option of every command whose result can be incomplete.
-#[derive(Args, Clone, Copy)]
+#[derive(Args, Clone, Copy, Default)]
 pub struct IncompleteArgs {
     /// Exit with 0 instead of 5 if the result is incomplete
     #[arg(long)]

@@ -2,11 +2,13 @@
 
 pub use admin::rules::published::is_yaml;
 use anyhow::{Context, Result, bail};
-use formatting::visible;
+use domain::IntakeCounts;
+use formatting::{plural, visible};
 use host::extraction::extract_archives;
-use host::{ByteSource, InputLocation, Packing, WalkResult, walk};
+use host::{ByteSource, InputLocation, Packing, WalkResult, walk_with_hidden};
 use indicatif::ProgressBar;
 use models::bundle::Bundle;
+use pipeline::malformed;
 use rules::LoadProblem;
 use standalone::{RejectedInput, RunInput};
 use std::collections::BTreeSet;
@@ -25,19 +27,9 @@ const STATE_FILE: &str = "state.redb";
 /// The problems with rules that are printed. The others are counted.
 const MAX_PROBLEMS: usize = 10;
 
-/// Expands paths into inputs. Unreadable paths are returned as problems rather than failing the
-/// call, and skipped members of archives are only printed.
-pub fn logs(paths: &[PathBuf]) -> ExpandedInputs {
-    let (inputs, mut problems) = extracted(paths, &|_| true);
-    for problem in problems.extract_if(.., |problem| problem.is_in_archive) {
-        print_problem(&problem);
-    }
-    (inputs, problems)
-}
-
 /// Expands paths into inputs, and the archives that `is_wanted` accepts into their members.
 fn extracted(paths: &[PathBuf], is_wanted: &dyn Fn(&Path) -> bool) -> ExpandedInputs {
-    let mut walked = walk(paths);
+    let mut walked = walk_with_hidden(paths);
     let mut spinner = None;
     extract_archives(&mut walked, &mut |archive| {
         let spinner = spinner.get_or_insert_with(ProgressBar::new_spinner);
@@ -53,8 +45,8 @@ fn extracted(paths: &[PathBuf], is_wanted: &dyn Fn(&Path) -> bool) -> ExpandedIn
 /// reveal a compressed program or a damaged header, and such a file must not end a command.
 fn reject_unsupported(walked: &mut WalkResult) {
     walked.inputs.retain(|input| {
-        let is_in_archive = matches!(input.location, InputLocation::Member(_));
-        let is_packed_member = is_in_archive && input.packing != Packing::Plain;
+        let is_member = matches!(input.location, InputLocation::Member(_));
+        let is_packed_member = is_member && input.packing != Packing::Plain;
         if !is_packed_member && input.packing != Packing::JournalFile {
             return true;
         }
@@ -62,13 +54,24 @@ fn reject_unsupported(walked: &mut WalkResult) {
 
         let name = input.location.to_string();
         let reason = pipeline::inputs::reason(&name, &error.into());
-        walked.problems.push(RejectedInput { name, reason, is_in_archive });
+        walked.problems.push(RejectedInput { name, reason, is_stray: false });
         false
     });
 }
 
-fn print_problem(problem: &RejectedInput) {
+pub fn print_problem(problem: &RejectedInput) {
     eprintln!("watchfire: {}: {}", visible(&problem.name), problem.reason);
+}
+
+/// Returns whether no log is among the paths that could not be read.
+pub fn are_all_stray(problems: &[RejectedInput]) -> bool {
+    problems.iter().all(|problem| problem.is_stray)
+}
+
+/// Returns whether more than a few records of the `log` were malformed. It was found under `paths`.
+pub fn has_many_malformed(log: &str, counts: &IntakeCounts, paths: &[PathBuf]) -> bool {
+    let log = Path::new(log);
+    malformed::has_many(log, paths.iter().any(|path| path == log), counts)
 }
 
 /// Expands paths into logs that are read once, and prints each problem. Fails if there is no log.
@@ -142,6 +145,11 @@ fn followed(paths: &[PathBuf]) -> Result<ExpandedInputs> {
         };
         eprintln!("watchfire: {first}{more}: skipped: --follow ignores rotated logs");
     }
+    if walked.hidden > 0 {
+        let hidden =
+            plural(walked.hidden, "hidden file or directory", "hidden files or directories");
+        eprintln!("watchfire: skipped {hidden}: --follow reads only those that you name");
+    }
     Ok(expand(walked))
 }
 
@@ -151,7 +159,7 @@ fn expand(walked: WalkResult) -> ExpandedInputs {
         problems.push(RejectedInput {
             name: "(others)".into(),
             reason: format!("{} more problems", walked.more_problems),
-            is_in_archive: false,
+            is_stray: walked.more_strays == walked.more_problems,
         });
     }
     (walked.inputs.into_iter().map(RunInput::from).collect(), problems)
@@ -159,13 +167,10 @@ fn expand(walked: WalkResult) -> ExpandedInputs {
 
 /// Says why `paths` contain no log, for an error message.
 fn explain_no_input(paths: &[PathBuf]) -> String {
-    let walked = walk(paths);
+    let walked = walk_with_hidden(paths);
     let mut reasons = Vec::new();
     if !walked.empty.is_empty() {
         reasons.push(format!("empty files: {}", walked.empty.len()));
-    }
-    if walked.hidden > 0 {
-        reasons.push(format!("hidden files skipped (name one to read it): {}", walked.hidden));
     }
     if walked.special > 0 {
         reasons.push(format!("sockets, devices and pipes skipped: {}", walked.special));
@@ -177,6 +182,11 @@ fn explain_no_input(paths: &[PathBuf]) -> String {
         (true, false) => "none of the files can be read as a log".to_owned(),
         (true, true) => "no files found".to_owned(),
     }
+}
+
+/// Returns whether every rule was loaded, if only in part.
+pub fn are_all_loaded(problems: &[LoadProblem]) -> bool {
+    problems.iter().all(|problem| problem.loaded)
 }
 
 pub fn report_problems(problems: &[LoadProblem]) {

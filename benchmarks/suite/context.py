@@ -105,7 +105,9 @@ class Context:
             output = Path(directory, "findings.ndjson")
             state = [] if "--state" in arguments else ["--no-state"]
             options = [*state, "--json", "--output", str(output)]
-            summary = self.run([self.binary, "detect", *options, *arguments], exit_codes=exit_codes)
+            command: list[Argument] = [self.binary, "detect", "--allow-incomplete", *options]
+            # Some public data sets have damaged logs, which the summary counts.
+            summary = self.run([*command, *arguments], exit_codes=exit_codes)
             findings = [json.loads(line) for line in output.read_bytes().splitlines()]
         return Detection(json.loads(summary), findings)
 

@@ -1,11 +1,13 @@
 //! `watchfire detect`: analyzes logs and reports findings with explanations.
 
+mod outcome;
 mod outputs;
 
 use crate::backend::has_local_cluster;
-use crate::commands::rules::{RuleStore, load_rules};
+use crate::commands::rules::{RuleLibrary, RuleStore};
 use crate::dates::DateArgs;
 use crate::networks::NetworkArgs;
+use crate::options::IncompleteArgs;
 use crate::parser_files::ParserArgs;
 use crate::prompt::{parse_severity, plain_style, print_styled, progress_bar, stdout_style};
 use crate::{exit, paths, runtime};
@@ -20,13 +22,14 @@ use host::paths::state_dir;
 use incidents::grouping::BackgroundSeverity;
 use indicatif::ProgressBar;
 use models::calibration::Budget;
+use outcome::Circumstances;
 use outputs::Outputs;
 use platform::process::stop_signal;
-use report::model::{SourceFormat, SourceReport};
+use report::model::SourceFormat;
 use report::{RunReport, terminal, words};
 use response::actions::shell_quote;
 use search::TimeRange;
-use standalone::{LogFinder, Outlines, RejectedInput, RunHandles, RunRequest};
+use standalone::{LogFinder, Outlines, RunHandles, RunRequest};
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -131,9 +134,12 @@ pub struct Arguments {
     /// Exit with code 3 when an incident is at least this severe: low, medium, high or critical
     #[arg(long, value_name = "SEVERITY", value_parser = parse_severity)]
     fail_on: Option<Severity>,
-    /// Exit with code 1 if a file or record could not be read, or no rule or model covers a source
-    #[arg(long)]
+    /// Exit with code 1 if even one file, record or rule could not be read, or no rule or model
+    /// covers a source
+    #[arg(long, conflicts_with = "allow_incomplete")]
     strict: bool,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
     /// State directory for read positions, findings and models [default: $XDG_STATE_HOME/watchfire
     /// or ~/.local/state/watchfire]
     #[arg(long, value_name = "DIR")]
@@ -204,7 +210,7 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
 
     let follow = arguments.follows();
     let outputs = Arc::new(Outputs::new(&arguments)?);
-    let (mut request, only_shipped) = prepare(&arguments, &outputs)?;
+    let Prepared { mut request, only_shipped, is_fully_loaded } = prepare(&arguments, &outputs)?;
     outputs.attach_to(&mut request);
     let has_pictures = arguments.report.is_some();
     let outlines =
@@ -225,8 +231,8 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let (mut report, interrupted) = result?;
     report.outlines = outlines.take();
 
-    let is_cancelled = interrupted && !follow;
-    let exit_code = finish(&arguments, &outputs, report, is_cancelled, verbose, only_shipped)?;
+    let run = Circumstances { is_cancelled: interrupted && !follow, is_fully_loaded };
+    let exit_code = finish(&arguments, &outputs, report, run, verbose, only_shipped)?;
     // A signal is the normal end of `--follow`, but cancels any other run.
     if let Some(address) = arguments.serve.filter(|_| follow || !interrupted) {
         serve(&paths::state_file(arguments.state.clone()), address)?;
@@ -234,33 +240,44 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     Ok(exit_code)
 }
 
-/// Loads what the run needs. Also returns whether it has only the built-in rules.
-fn prepare(arguments: &Arguments, outputs: &Arc<Outputs>) -> Result<(RunRequest, bool)> {
+/// A run that is ready to start.
+struct Prepared {
+    request: RunRequest,
+    /// Whether it has only the built-in rules.
+    only_shipped: bool,
+    is_fully_loaded: bool,
+}
+
+/// Loads what the run needs.
+fn prepare(arguments: &Arguments, outputs: &Arc<Outputs>) -> Result<Prepared> {
     let listens = !arguments.listen.is_empty();
     let follow = arguments.follows();
     let since = arguments.dates.bound(arguments.since.as_deref());
     let until = arguments.dates.bound(arguments.until.as_deref());
     let period = TimeRange::parse(since.as_deref(), until.as_deref(), admin::now())?;
-    let (mut inputs, problems) = paths::find_logs(&arguments.paths, follow)?;
+    let (mut inputs, mut problems) = paths::find_logs(&arguments.paths, follow)?;
     inputs.retain(|input| !outputs.contains(input));
     if !listens {
         paths::ensure_any_log(&inputs, &arguments.paths, "read")?;
     }
-    let (mut baseline, baseline_problems) = paths::logs(&arguments.baseline);
+    let (mut baseline, baseline_problems) = match &arguments.baseline[..] {
+        [] => Default::default(),
+        baseline => paths::require_logs(baseline, "train on")?,
+    };
     baseline.retain(|input| !outputs.contains(input));
-    if let Some(RejectedInput { name, reason, .. }) = baseline_problems.first() {
-        bail!("baseline {name}: {reason}");
-    }
+    problems.extend(baseline_problems.into_iter().filter(|problem| !problem.is_stray));
 
     let state_directory = (!arguments.no_state).then(|| state_dir(arguments.state.clone()));
-    let indicators =
+    let (indicators, has_all_indicators) =
         crate::commands::indicators::load_set(&arguments.indicators, state_directory.as_slice())?;
     let shipped = !arguments.no_built_in_rules;
     let local_rules = RuleStore::open(arguments.state.clone())?;
     let only_shipped = shipped && arguments.rules.is_empty() && local_rules.sources.is_empty();
     let parsers = arguments.parsers.load(arguments.state.clone())?;
     let context = arguments.context.load(state_directory.clone(), follow)?;
-    let rules = load_rules(&arguments.rules, shipped, local_rules, parsers, indicators, context)?;
+    let library = RuleLibrary::load_enabled(&arguments.rules, shipped, local_rules)?;
+    let is_fully_loaded = library.is_complete && has_all_indicators;
+    let rules = library.into_rule_set(parsers, indicators, context);
 
     let state = (!arguments.no_state).then(|| paths::state_file(arguments.state.clone()));
     let request = RunRequest {
@@ -283,7 +300,7 @@ fn prepare(arguments: &Arguments, outputs: &Arc<Outputs>) -> Result<(RunRequest,
         command: std::env::args().collect(),
         ..RunRequest::new(inputs, rules, arguments.budget)
     };
-    Ok((request, only_shipped))
+    Ok(Prepared { request, only_shipped, is_fully_loaded })
 }
 
 /// Returns the search for logs that appear under followed `paths`.
@@ -405,10 +422,11 @@ fn finish(
     arguments: &Arguments,
     outputs: &Outputs,
     mut report: RunReport,
-    interrupted: bool,
+    run: Circumstances,
     verbose: bool,
     only_shipped: bool,
 ) -> Result<ExitCode> {
+    outcome::mark_malformed_sources(arguments, &mut report);
     report.outputs.is_stateless = arguments.no_state;
     // Without the option, `explain` tries the local cluster and then the default directory.
     if arguments.state.is_some() || has_local_cluster() {
@@ -416,7 +434,7 @@ fn finish(
     }
 
     // A failed run keeps the outputs of an earlier one.
-    let failure = failure(arguments, &report, interrupted);
+    let failure = outcome::failure(arguments, &report, run.is_cancelled);
     let written = if failure.is_none() { outputs.write(&mut report) } else { Ok(()) };
     // The summary is printed even if an output cannot be written.
     print_summary(arguments, &mut report, verbose, only_shipped)?;
@@ -427,7 +445,7 @@ fn finish(
     if let Some(failure) = failure {
         bail!("{failure}");
     }
-    Ok(exit_code(arguments, &report, interrupted))
+    Ok(outcome::exit_code(arguments, &report, run))
 }
 
 fn print_summary(
@@ -468,36 +486,4 @@ fn print_summary(
         eprintln!("watchfire: {warning}");
     }
     Ok(())
-}
-
-/// Returns why a run has no result, if so.
-fn failure(arguments: &Arguments, report: &RunReport, interrupted: bool) -> Option<&'static str> {
-    let sources = || report.sources.iter();
-    if report.verdicts.total == 0 && sources().all(|source| source.counts.read == 0) {
-        let has_problems = sources().any(|source| !source.problems.is_empty());
-        return Some(if has_problems {
-            "nothing was read: see the sources above"
-        } else {
-            "nothing was read: the input is empty"
-        });
-    }
-
-    let is_analyzed = !report.incidents.is_empty() || sources().any(SourceReport::is_understood);
-    let has_ended = !arguments.follows() && !interrupted;
-    (has_ended && !is_analyzed).then_some("no events were analyzed: see the sources above")
-}
-
-/// Chooses the exit code of a run that has a result.
-fn exit_code(arguments: &Arguments, report: &RunReport, interrupted: bool) -> ExitCode {
-    let worst = report.incidents.iter().map(|incident| incident.severity).max();
-    if arguments.fail_on.is_some_and(|limit| worst.is_some_and(|severity| severity >= limit)) {
-        return ExitCode::from(exit::SEVERITY_REACHED);
-    }
-
-    let has_gap = |source: &SourceReport| source.has_unread() || source.has_unanalyzed();
-    if arguments.strict && report.sources.iter().any(has_gap) {
-        eprintln!("watchfire: a part of the input was not analyzed: see the sources above");
-        return ExitCode::from(exit::FAILED);
-    }
-    if interrupted { ExitCode::from(exit::INTERRUPTED) } else { ExitCode::SUCCESS }
 }

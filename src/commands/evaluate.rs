@@ -2,6 +2,7 @@
 
 use anyhow::Result;
 use clap::Subcommand;
+use std::process::ExitCode;
 
 mod logs;
 mod outcome;
@@ -21,11 +22,13 @@ pub enum EvaluateCommand {
     Users(users::Args),
 }
 
-pub fn run(command: &EvaluateCommand) -> Result<()> {
+pub fn run(command: &EvaluateCommand) -> Result<ExitCode> {
     match command {
         EvaluateCommand::Logs(arguments) => logs::run(arguments),
         EvaluateCommand::Tabular(arguments) => tabular::run(arguments),
-        EvaluateCommand::Sequences(arguments) => sequences::run(arguments),
-        EvaluateCommand::Users(arguments) => users::run(arguments),
+        EvaluateCommand::Sequences(arguments) => {
+            sequences::run(arguments).map(|()| ExitCode::SUCCESS)
+        }
+        EvaluateCommand::Users(arguments) => users::run(arguments).map(|()| ExitCode::SUCCESS),
     }
 }

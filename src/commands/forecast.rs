@@ -9,6 +9,7 @@
 mod findings;
 mod output;
 
+use crate::options::IncompleteArgs;
 use crate::output_file::{Kind, OutputFile};
 use crate::prompt::progress_bar;
 use ::forecast::backtest::{MethodMetrics, Origins};
@@ -28,6 +29,7 @@ use report::forecasting::{
 use report::forecasts::{MAX_SERIES, page};
 use std::io::{BufReader, Write};
 use std::path::{Path, PathBuf};
+use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 The table needs a header with the columns series, t and value. t is a UTC time or a step number. A
@@ -102,6 +104,8 @@ pub struct Arguments {
     /// Treatment of rows without a value, or with NaN
     #[arg(long, value_enum, default_value_t = MissingPolicy::Refused)]
     missing: MissingPolicy,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
 #[derive(Clone, Copy, ValueEnum)]
@@ -198,31 +202,35 @@ impl Arguments {
     }
 }
 
-pub fn run(arguments: &Arguments) -> Result<()> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let request = arguments.request()?;
     if arguments.seen.threats {
-        return findings::run(arguments, &request.rule);
+        findings::run(arguments, &request.rule)?;
+        return Ok(ExitCode::SUCCESS);
     }
 
+    let outputs = arguments.outputs()?;
+    let input = arguments.backtest.as_ref().or(arguments.input.as_ref());
+    let input = input.context("--input is missing")?;
     let bar = progress_bar(None, "{spinner} {msg} {pos}/{len} {elapsed}");
-    if let Some(path) = &arguments.backtest {
-        let windows = read(path, request.grid, &bar)?;
-        return run_backtest(arguments, &request, &windows, &bar);
+    let (windows, is_complete) = read(input, request.grid, &bar)?;
+    if arguments.backtest.is_some() {
+        run_backtest(arguments, &request, &windows, &bar)?;
+    } else {
+        forecast_table(outputs, &request, input, windows, &bar)?;
     }
-    let Some(input) = &arguments.input else { bail!("--input is missing") };
-    forecast_table(arguments, &request, input, &bar)
+    Ok(arguments.incomplete.exit_code(is_complete))
 }
 
 /// Forecasts each `SeriesWindow` of the table, which is one series up to one origin. The CSV output
 /// has all results, but the report and the terminal at most `MAX_SERIES`.
 fn forecast_table(
-    arguments: &Arguments,
+    outputs: Outputs,
     request: &ForecastRequest,
     input: &Path,
+    windows: Vec<SeriesWindow>,
     bar: &ProgressBar,
 ) -> Result<()> {
-    let outputs = arguments.outputs()?;
-    let windows = read(input, request.grid, bar)?;
     let all = windows.len();
     let mut table = header(&request.settings.levels);
 
@@ -262,7 +270,8 @@ fn parse_step(text: &str) -> Result<u32> {
     secs.with_context(invalid)
 }
 
-fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<SeriesWindow>> {
+/// Returns the series of a table, and whether all of its file could be read.
+fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<(Vec<SeriesWindow>, bool)> {
     bar.set_message("rows read");
     let on_progress = |rows: usize| bar.set_position(rows as u64);
     let is_stdin = path == Path::new("-");
@@ -275,7 +284,7 @@ fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<SeriesWindow>>
     for problem in text.problems() {
         eprintln!("watchfire: {input}: {problem}");
     }
-    read.with_context(|| path.display().to_string())
+    Ok((read.with_context(|| path.display().to_string())?, !text.has_lost_records()))
 }
 
 fn run_backtest(

@@ -6,6 +6,7 @@
 use super::search::output::format_backtest;
 use super::search::{DEFAULT_TIMEOUT_SECS, with_spinner};
 use crate::backend::{Backend, BackendArgs};
+use crate::options::IncompleteArgs;
 use crate::prompt::{ClusterArgs, Output, OutputArgs, emit, print, print_json};
 use anyhow::{Context as _, Result, bail};
 use clap::{Args, Subcommand};
@@ -13,10 +14,11 @@ use formatting::{list, number, plural, time, visible};
 use host::paths::state_dir;
 use indicators::{ImportReport, IndicatorKind, IndicatorSet, IndicatorSetBuilder};
 use pipeline::adapters::documents::LISTS;
-use pipeline::adapters::indicators::{IndicatorListInfo, IndicatorLists, read};
+use pipeline::adapters::indicators::{IndicatorListInfo, IndicatorLists, is_damaged, read};
 use search::{BacktestRequest, BacktestSubject, TimeRange};
 use serde_json::json;
 use std::path::PathBuf;
+use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Reads plain text (one indicator per line, with comments), CSV (the column is detected), STIX 2.1
@@ -47,7 +49,7 @@ pub enum IndicatorsCommand {
         #[command(flatten)]
         place: ListStoreArgs,
         #[command(flatten)]
-        look_back: LookBack,
+        import: ImportArgs,
     },
     /// Reload a list
     Update {
@@ -58,7 +60,7 @@ pub enum IndicatorsCommand {
         #[command(flatten)]
         place: ListStoreArgs,
         #[command(flatten)]
-        look_back: LookBack,
+        import: ImportArgs,
     },
     /// Show all lists with their indicator counts
     List(ListStoreArgs),
@@ -88,11 +90,12 @@ impl ListStoreArgs {
     /// Changes a list, prints it, and searches the archive for it if that was requested.
     fn change(
         &self,
-        LookBack { look_back }: &LookBack,
+        ImportArgs { look_back, incomplete }: &ImportArgs,
         edit: impl FnOnce(&IndicatorLists) -> Result<IndicatorListInfo>,
-    ) -> Result<()> {
+    ) -> Result<ExitCode> {
         let archive = look_back.as_deref().map(|since| self.open_archive(since)).transpose()?;
         let list = self.edit(edit)?;
+        let mut is_complete = !is_damaged(&list.account);
 
         let mut value = json!(list);
         let mut text = format_list(&list);
@@ -106,10 +109,12 @@ impl ListStoreArgs {
             let search = async { Ok(with_spinner(cluster.open()?.backtest(&request)).await?) };
             let report =
                 crate::block_on(search).context("the list is active, but its search failed")?;
+            is_complete &= report.missing.is_empty();
             value["look_back"] = json!(report);
             text += &format!("\nIn the archive: {}", format_backtest(&report));
         }
-        emit(self.printed.output, &value, || text.trim_end().to_owned())
+        emit(self.printed.output, &value, || text.trim_end().to_owned())?;
+        Ok(incomplete.exit_code(is_complete))
     }
 
     /// Validates `since`, and returns the cluster whose archive is searched. It runs before the
@@ -125,27 +130,30 @@ impl ListStoreArgs {
     }
 }
 
-/// The option to search the past for a list.
+/// The options of the commands that read a list.
 #[derive(Args)]
-pub struct LookBack {
+pub struct ImportArgs {
     /// Also search the cluster's archive for the list, back to a time or an age such as 30d
     #[arg(long, value_name = "TIME")]
     look_back: Option<String>,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
-pub fn run(command: &IndicatorsCommand) -> Result<()> {
+pub fn run(command: &IndicatorsCommand) -> Result<ExitCode> {
     match command {
-        IndicatorsCommand::Add { name, path, place, look_back } => {
-            place.change(look_back, |lists| Ok(lists.add(name, path)?))
+        IndicatorsCommand::Add { name, path, place, import } => {
+            place.change(import, |lists| Ok(lists.add(name, path)?))
         }
-        IndicatorsCommand::Update { name, path, place, look_back } => {
-            place.change(look_back, |lists| Ok(lists.update(name, path.as_deref())?))
+        IndicatorsCommand::Update { name, path, place, import } => {
+            place.change(import, |lists| Ok(lists.update(name, path.as_deref())?))
         }
         IndicatorsCommand::Remove { name, place } => {
             place.edit(|lists| Ok(lists.remove(name)?))?;
-            emit(place.printed.output, &json!({ "removed": name }), || format!("removed {name}"))
+            emit(place.printed.output, &json!({ "removed": name }), || format!("removed {name}"))?;
+            Ok(ExitCode::SUCCESS)
         }
-        IndicatorsCommand::List(place) => print_lists(place),
+        IndicatorsCommand::List(place) => print_lists(place).map(|()| ExitCode::SUCCESS),
     }
 }
 
@@ -203,13 +211,15 @@ fn describe_skipped(stats: &ImportReport) -> String {
 
 /// Builds the indicator set for a run from `files`, which become lists named after the file, and
 /// from the lists in the `states` directories. Entries skipped in `files` are reported on standard
-/// error.
-pub fn load_set(files: &[PathBuf], states: &[PathBuf]) -> Result<IndicatorSet> {
+/// error. Also returns whether the files were read in full.
+pub fn load_set(files: &[PathBuf], states: &[PathBuf]) -> Result<(IndicatorSet, bool)> {
+    let mut is_complete = true;
     let mut builder = IndicatorSetBuilder::default();
     for path in files {
         let name = path.file_stem().map_or("-".into(), |stem| stem.to_string_lossy());
         builder.start_list(&name);
         let stats = read(path, &mut |indicator| builder.add(indicator))?;
+        is_complete &= !is_damaged(&stats);
 
         // Only a warning: a feed that happens to be empty must not prevent a node from starting.
         if stats.total() == 0 {
@@ -224,5 +234,5 @@ pub fn load_set(files: &[PathBuf], states: &[PathBuf]) -> Result<IndicatorSet> {
     for state in states {
         IndicatorLists::new(state).load(&mut builder)?;
     }
-    Ok(builder.build())
+    Ok((builder.build(), is_complete))
 }

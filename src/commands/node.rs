@@ -261,7 +261,7 @@ fn load_tenant_rules(detection: &DetectionConfig, data: &Path) -> Result<Arc<Rul
 /// cluster's documents.
 fn load_rules(detection: &DetectionConfig, data: &Path) -> Result<Arc<RuleSet>> {
     let dirs = [data.to_owned(), documents::documents_dir(data)];
-    let indicators = crate::commands::indicators::load_set(&detection.indicators, &dirs)?;
+    let (indicators, _) = crate::commands::indicators::load_set(&detection.indicators, &dirs)?;
     // Tables are given in order of precedence, so the cluster's override the node's own.
     let context = super::context::load_tables(dirs.iter().rev().cloned().collect())?;
     let parsers =

@@ -15,9 +15,8 @@ mod test;
 
 pub use admin::rules::RuleStore;
 use anyhow::Result;
-use cases::is_case_file;
 use clap::Subcommand;
-pub use library::load_rules;
+pub use library::{RuleLibrary, load_rules};
 pub use manage::{SIGMAHQ, SIGMAHQ_LICENSE, sigmahq_url};
 use pipeline::adapters::documents::RULES;
 pub use source::fetch;
@@ -56,17 +55,28 @@ pub enum RulesCommand {
 
 pub fn run(command: &RulesCommand) -> Result<ExitCode> {
     match command {
-        RulesCommand::Test(arguments) => return test::run(arguments),
-        RulesCommand::Explain(arguments) => explain::run(arguments)?,
-        RulesCommand::Backtest(arguments) => backtest::run(arguments)?,
-        RulesCommand::List(arguments) => list::run(arguments)?,
-        RulesCommand::Off(args) => {
-            args.store.edit(RULES, |dir| manage::switch(args, false, dir))?
+        RulesCommand::Test(arguments) => test::run(arguments),
+        RulesCommand::Explain(arguments) => explain::run(arguments),
+        RulesCommand::Backtest(arguments) => backtest::run(arguments),
+        RulesCommand::List(arguments) => list::run(arguments),
+        RulesCommand::Off(args) => switch(args, false),
+        RulesCommand::On(args) => switch(args, true),
+        RulesCommand::Add(args) => {
+            let is_loaded = args.store.edit(RULES, |dir| manage::add(args, dir))?;
+            Ok(args.incomplete.exit_code(is_loaded))
         }
-        RulesCommand::On(args) => args.store.edit(RULES, |dir| manage::switch(args, true, dir))?,
-        RulesCommand::Add(args) => args.store.edit(RULES, |dir| manage::add(args, dir))?,
-        RulesCommand::Update(args) => args.store.edit(RULES, |dir| manage::update(args, dir))?,
-        RulesCommand::Remove(args) => args.store.edit(RULES, |dir| manage::remove(args, dir))?,
+        RulesCommand::Update(args) => {
+            let is_loaded = args.store.edit(RULES, |dir| manage::update(args, dir))?;
+            Ok(args.incomplete.exit_code(is_loaded))
+        }
+        RulesCommand::Remove(args) => {
+            args.store.edit(RULES, |dir| manage::remove(args, dir))?;
+            Ok(ExitCode::SUCCESS)
+        }
     }
+}
+
+fn switch(args: &manage::SwitchArgs, on: bool) -> Result<ExitCode> {
+    args.store.edit(RULES, |dir| manage::switch(args, on, dir))?;
     Ok(ExitCode::SUCCESS)
 }

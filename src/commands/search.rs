@@ -1,13 +1,14 @@
 //! `watchfire search`: searches a cluster's archive, or log files.
 
 mod files;
+mod json;
 mod layout;
 pub mod output;
 mod sorting;
 
 use crate::backend::{check_access, default_cluster};
 use crate::dates::DateArgs;
-use crate::options::TimeUnit;
+use crate::options::{IncompleteArgs, TimeUnit};
 use crate::parser_files::ParserArgs;
 use crate::prompt::{print, progress_bar};
 use admin::ClusterClient;
@@ -16,6 +17,7 @@ use clap::Args;
 use output::{Format, Printer};
 use search::{DEFAULT_EVENTS, MAX_EVENTS, Query, Search, SearchRequest};
 use std::path::{Path, PathBuf};
+use std::process::ExitCode;
 use std::time::Duration;
 
 const AFTER_HELP: &str = "\
@@ -30,7 +32,7 @@ Examples:
   watchfire search 'user:ann status:failure' /var/log/auth.log
   watchfire search 'EventID=4688 | sort time | table time, Computer, CommandLine' Security.evtx
   watchfire search '* | stats sum(orig_bytes) as sent by src_ip | sort -sent | head 5' conn.log
-  watchfire search 'domain:*.example.net' --all --output csv > events.csv
+  watchfire search 'domain:*.example.net' --output csv > events.csv
   watchfire search 'dst_port:4444' --as-rule 'Connection to port 4444' > rule.yml";
 
 #[derive(Args)]
@@ -46,7 +48,8 @@ pub struct Arguments {
     /// Only the events of this site
     #[arg(long, conflicts_with = "logs")]
     site: Option<String>,
-    /// Number of events to print [default: 100, or that of `head`]
+    /// Number of events to print [default: that of `head`; otherwise 100 on a terminal, and all in
+    /// a pipe or a file]
     #[arg(long, value_name = "N")]
     limit: Option<usize>,
     /// Print all matching events; without --oldest-first, those of files come in file order
@@ -71,6 +74,8 @@ pub struct Arguments {
     dates: DateArgs,
     #[command(flatten)]
     parsers: ParserArgs,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
 /// The events that a search or a backtest reads.
@@ -91,23 +96,26 @@ pub struct RangeArgs {
 
 pub const DEFAULT_TIMEOUT_SECS: u64 = 300;
 
-pub fn run(arguments: &Arguments) -> Result<()> {
-    let head = Query::parse(&arguments.query)?.head();
-    let limit = arguments.limit.or(head).unwrap_or(DEFAULT_EVENTS);
-    let wanted = if arguments.all { usize::MAX } else { limit };
+pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+    // A pipe gets all original records instead of a page of summaries: scripts rely on them.
+    let is_terminal = platform::process::stdout().is_terminal();
+    let format =
+        arguments.output.unwrap_or(if is_terminal { Format::Summary } else { Format::Text });
+
+    let limit = arguments.limit.or(Query::parse(&arguments.query)?.head());
+    let wanted = match limit {
+        _ if arguments.all => usize::MAX,
+        Some(limit) => limit,
+        None if is_terminal => DEFAULT_EVENTS,
+        None => usize::MAX,
+    };
     let request = build_request(arguments, wanted);
 
     let search = Search::new(&request, host::clock::wall())?;
     if let Some(title) = &arguments.as_rule {
-        return print(&search.query.to_rule(title, "medium")?);
+        print(&search.query.to_rule(title, "medium")?)?;
+        return Ok(ExitCode::SUCCESS);
     }
-
-    // A pipe gets the original records instead of summaries, because scripts rely on them.
-    let default =
-        if platform::process::stdout().is_terminal() { Format::Summary } else { Format::Text };
-    let format = arguments.output.unwrap_or(default);
-    let is_json = format == Format::Json;
-    ensure!(!(arguments.all && is_json), "--all needs --output ndjson or csv, not json");
 
     let mut printer = Printer::new(format);
     if arguments.logs.is_empty() {
@@ -118,10 +126,15 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         let cluster = ClusterClient::open(config)?;
         crate::block_on(search_cluster(&cluster, request, wanted, &mut printer))?;
     } else {
-        ensure!(limit <= MAX_EVENTS, "for more than {MAX_EVENTS} events of files, use --all");
-        files::search(arguments, &search, &mut printer)?;
+        let lists_all = wanted == usize::MAX;
+        ensure!(
+            lists_all || wanted <= MAX_EVENTS,
+            "for more than {MAX_EVENTS} events of files, use --all"
+        );
+        files::search(arguments, &search, lists_all, &mut printer)?;
     }
-    printer.finish(&search.query)
+    let is_complete = printer.finish(&search.query, wanted)?;
+    Ok(arguments.incomplete.exit_code(is_complete))
 }
 
 fn build_request(arguments: &Arguments, wanted: usize) -> SearchRequest {

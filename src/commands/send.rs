@@ -2,7 +2,7 @@
 
 use crate::dates::DateArgs;
 use crate::exit;
-use crate::options::TimeUnit;
+use crate::options::{IncompleteArgs, TimeUnit};
 use crate::paths::{self, Inputs};
 use crate::prompt::{self, Output};
 use admin::ClusterClient;
@@ -43,7 +43,7 @@ Examples:
   watchfire send /var/log/zeek --to us-1 --durability global
   zcat old.gz | watchfire send - --source old-firewall    a pipe requires --source
 
-Exit codes: 0 all events were acknowledged, 1 some were not.";
+Exit codes: 0 all events were acknowledged, 1 some were not, 5 a log could not be read in full.";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -90,6 +90,8 @@ pub struct Arguments {
     /// Output format
     #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     output: Output,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
     /// Hide the progress bar
     #[arg(long, short)]
     quiet: bool,
@@ -118,6 +120,7 @@ impl Arguments {
             state: Some(state),
             cluster,
             output: Output::Text,
+            incomplete: IncompleteArgs::default(),
             quiet: false,
         }
     }
@@ -130,10 +133,8 @@ impl Arguments {
         let is_extracted = |archive: &Path| {
             self.source.is_none() && !positions.as_ref().is_ok_and(|all| all.has_file(archive))
         };
-        let (inputs, mut problems) =
-            paths::find_logs_with(&self.paths, self.follow, &is_extracted)?;
+        let (inputs, problems) = paths::find_logs_with(&self.paths, self.follow, &is_extracted)?;
         paths::ensure_any_log(&inputs, &self.paths, "send")?;
-        problems.retain(|problem| !problem.is_in_archive);
         Ok((inputs, problems))
     }
 
@@ -148,7 +149,7 @@ pub async fn feed(arguments: &Arguments) -> Result<()> {
     let (inputs, _) = arguments.require_logs()?;
     // Never signalled: only the end of the process stops this.
     let (_stop, stopped) = watch::channel(false);
-    let _exit_code = send_all(arguments, inputs, stopped).await?;
+    let _delivery = send_all(arguments, inputs, stopped).await?;
     Ok(())
 }
 
@@ -161,7 +162,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let runtime = crate::runtime()?;
     let result: Result<ExitCode> = runtime.block_on(async {
         let stopped = crate::commands::detect::shutdown_channel();
-        let code = if arguments.follow && arguments.source.is_none() {
+        let delivery = if arguments.follow && arguments.source.is_none() {
             follow_all(arguments, inputs, stopped.clone()).await?
         } else {
             send_all(arguments, inputs, stopped.clone()).await?
@@ -170,14 +171,44 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
             eprintln!("watchfire: interrupted; run the same command again to resume");
             return Ok(ExitCode::from(exit::INTERRUPTED));
         }
-        Ok(code)
+        Ok(match delivery {
+            Delivery::Failed => exit::FAILED.into(),
+            // A follower is never done, and a missing file may have appeared later.
+            _ if arguments.follow => ExitCode::SUCCESS,
+            Delivery::Partial => arguments.incomplete.exit_code(false),
+            Delivery::Complete => arguments.incomplete.exit_code(paths::are_all_stray(&problems)),
+        })
     });
     // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
     runtime.shutdown_background();
+    result
+}
 
-    let code = result?;
-    // With `--follow`, a missing file may appear later.
-    Ok(if problems.is_empty() || arguments.follow { code } else { exit::FAILED.into() })
+/// The outcome of sending all logs.
+enum Delivery {
+    Complete,
+    /// The cluster has all events, but parts of the logs could not be read.
+    Partial,
+    Failed,
+}
+
+impl Delivery {
+    fn new(arguments: &Arguments, logs: &[ShipOutcome]) -> Self {
+        let is_all_malformed = logs.iter().all(|log| log.counts.events == 0)
+            && logs.iter().any(|log| log.counts.quarantined > 0);
+        let is_partial = |log: &ShipOutcome| {
+            log.has_lost_records
+                || paths::has_many_malformed(&log.name, &log.counts, &arguments.paths)
+        };
+
+        if logs.iter().any(|log| log.error.is_some()) {
+            Self::Failed
+        } else if is_all_malformed || logs.iter().any(is_partial) {
+            Self::Partial
+        } else {
+            Self::Complete
+        }
+    }
 }
 
 /// Follows the logs, and starts over from the stored positions whenever there is a new one.
@@ -185,14 +216,14 @@ async fn follow_all(
     arguments: &Arguments,
     mut inputs: Inputs,
     mut stopped: watch::Receiver<bool>,
-) -> Result<ExitCode> {
+) -> Result<Delivery> {
     let mut new_logs = paths::NewLogs::new(&arguments.paths, &inputs);
     loop {
         let (stop, is_stopping) = watch::channel(false);
         let mut sending = pin!(send_all(arguments, inputs.clone(), is_stopping));
         let added = loop {
             tokio::select! {
-                code = &mut sending => return code,
+                delivery = &mut sending => return delivery,
                 _ = stopped.changed() => break Vec::new(),
                 () = tokio::time::sleep(paths::NewLogs::INTERVAL) => {}
             }
@@ -203,9 +234,9 @@ async fn follow_all(
         };
 
         stop.send_replace(true);
-        let code = sending.await?;
+        let delivery = sending.await?;
         if added.is_empty() || *stopped.borrow() {
-            return Ok(code);
+            return Ok(delivery);
         }
         inputs.extend(added);
     }
@@ -215,7 +246,7 @@ async fn send_all(
     arguments: &Arguments,
     inputs: Inputs,
     stopped: watch::Receiver<bool>,
-) -> Result<ExitCode> {
+) -> Result<Delivery> {
     let cluster = ClusterClient::open(&arguments.cluster)?;
     let positions = arguments.positions(&cluster)?;
 
@@ -244,9 +275,9 @@ async fn send_all(
     let ShipReport { logs, names } = shipping.await?;
     bar.finish_and_clear();
 
-    let failed = logs.iter().any(|log| log.error.is_some());
+    let delivery = Delivery::new(arguments, &logs);
     print_outcomes(arguments, logs, &names)?;
-    Ok(exit::success_if(!failed))
+    Ok(delivery)
 }
 
 /// Prints the outcome of each log. `names` are those of the nodes, by ID.

@@ -4,17 +4,18 @@ mod processes;
 
 use crate::dates::DateArgs;
 use crate::networks::NetworkArgs;
+use crate::options::IncompleteArgs;
 use crate::output_file::{Kind, OutputFile};
 use crate::parser_files::ParserArgs;
 use crate::paths;
-use anyhow::{Result, bail};
+use anyhow::Result;
 use clap::Args;
 use learning::{CLASS_MIN_ROWS, TrainingConfig};
 use models::bundle::Bundle;
 use pipeline::training::{TrainedBundle, train_bundle};
-use standalone::RejectedInput;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Training needs at least 2,000 benign events. If the files cover a working day, the bundle also has
@@ -50,17 +51,21 @@ pub struct Arguments {
     dates: DateArgs,
     #[command(flatten)]
     parsers: ParserArgs,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
-pub async fn run(arguments: Arguments) -> Result<()> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode> {
     let output = OutputFile::new(&arguments.output, Kind::Bundle, &arguments.paths)?;
     let pretrained = arguments.processes.models()?;
-    let (bundle, events) = if arguments.paths.is_empty() {
+    let Training { bundle, events, is_complete } = if arguments.paths.is_empty() {
         eprintln!(
             "watchfire: the models of single events stay off while this bundle is in use; pass \
              known-good logs to train them too"
         );
-        (Bundle::new(arguments.version, arguments.seed, "a table of commands", BTreeMap::new())?, 0)
+        let origin = "a table of commands";
+        let bundle = Bundle::new(arguments.version, arguments.seed, origin, BTreeMap::new())?;
+        Training { bundle, events: 0, is_complete: true }
     } else {
         train_on_logs(&arguments).await?
     };
@@ -72,16 +77,19 @@ pub async fn run(arguments: Arguments) -> Result<()> {
     println!("trained on {events} events; wrote the bundle to {path} ({} bytes)", bytes.len());
     crate::commands::models::show(&pipeline::recorder::describe(&bundle));
     println!("next: watchfire detect --model {path} PATH");
-    Ok(())
+    Ok(arguments.incomplete.exit_code(is_complete))
 }
 
-/// Returns the models of events and windows, and the number of events in the logs.
-async fn train_on_logs(arguments: &Arguments) -> Result<(Bundle, u64)> {
-    let (inputs, problems) = paths::logs(&arguments.paths);
-    if let Some(RejectedInput { name, reason, .. }) = problems.first() {
-        bail!("{name}: {reason}");
-    }
+/// The models of events and windows.
+struct Training {
+    bundle: Bundle,
+    events: u64,
+    /// Whether all logs were read in full.
+    is_complete: bool,
+}
 
+async fn train_on_logs(arguments: &Arguments) -> Result<Training> {
+    let (inputs, problems) = paths::require_logs(&arguments.paths, "train on")?;
     let inputs: Vec<_> = inputs.into_iter().map(|input| input.location).collect();
     let options = arguments.dates.options_with(arguments.parsers.load(None)?);
     let origin = arguments.paths.iter().map(|path| path.display().to_string()).collect::<Vec<_>>();
@@ -93,10 +101,15 @@ async fn train_on_logs(arguments: &Arguments) -> Result<(Bundle, u64)> {
     };
     // Only the given context tables are loaded, without a state directory or reloading.
     let tables = arguments.context.load(None, false)?.current();
-    let TrainedBundle { bundle, events, warnings } =
+    let TrainedBundle { bundle, events, warnings, unread } =
         train_bundle(&inputs, &options, &arguments.networks.internal(), &tables, settings).await?;
     for warning in &warnings {
         eprintln!("watchfire: {}", formatting::visible(warning));
     }
-    Ok((bundle, events))
+    for problem in &unread {
+        paths::print_problem(problem);
+    }
+
+    let is_complete = paths::are_all_stray(&problems) && unread.is_empty();
+    Ok(Training { bundle, events, is_complete })
 }

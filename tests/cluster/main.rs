@@ -41,6 +41,7 @@ mod incident_pages;
 mod incident_rules;
 mod incident_subscriptions;
 mod incidents;
+mod incomplete_logs;
 mod ingest;
 mod intrusions;
 mod investigations;

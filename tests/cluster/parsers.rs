@@ -57,7 +57,7 @@ fn added_parser_makes_earlier_records_searchable() {
     // So many rejected lines are joined in the archive.
     let log = attack("203.0.113.7").repeat(40) + "unknown to every parser\n" + &guide_block("text");
     std::fs::write(dir.join("early.log"), log).unwrap();
-    cluster.run("send early.log --timezone +02:00");
+    cluster.run("send early.log --timezone +02:00 --allow-incomplete");
     cluster.post_log(1, &json!({ "time": "2026-01-05T08:00:00Z", "app": "till", "who": "bea" }));
     std::fs::write(dir.join("till.csv"), "time,app,who\n2026-01-05T08:00:00Z,till,cem\n").unwrap();
     cluster.run("send till.csv");
@@ -81,7 +81,8 @@ fn added_parser_makes_earlier_records_searchable() {
     assert_eq!(count("user:bea"), 1);
     assert_eq!(count("user:cem"), 1);
     assert_eq!(count("7f3a9c"), 0, "the parser's mask applies");
-    assert!(cluster.run("send early.log --timezone +02:00").contains("--again analyzes them"));
+    let repeated = cluster.run("send early.log --timezone +02:00 --allow-incomplete");
+    assert!(repeated.contains("--again analyzes them"));
     cluster.run("send early.log --timezone +02:00 --again");
     cluster.settle();
     assert_eq!(count("product:shop"), 1_643);

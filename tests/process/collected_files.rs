@@ -117,7 +117,9 @@ fn members_of_a_tar_file_are_merged_by_time_and_keep_their_long_names() {
 
     // Without room for the members, the archive is still read.
     let mut streamed = watchfire(dir.path());
-    streamed.args(["detect", "logs.tar", "--no-state"]).env("TMPDIR", "missing");
+    streamed
+        .args(["detect", "logs.tar", "--no-state", "--allow-incomplete"])
+        .env("TMPDIR", "missing");
     let printed = run_ok(&mut streamed);
     assert!(printed.contains("cannot extract the archive") && printed.contains("in 31 events"));
 }
@@ -146,7 +148,7 @@ fn search_continues_after_a_journal_that_cannot_be_opened() {
     fs::write(dir.path().join("a.journal"), b"LPKSHHRH").unwrap();
     fs::write(dir.path().join("auth.log"), break_in("2026-03-14T")).unwrap();
 
-    let found = search(dir.path(), "* | count", &["."]);
+    let found = search(dir.path(), "* | count", &[".", "--allow-incomplete"]);
     assert_eq!(found["matched"], 31);
     assert!(found["missing"].to_string().contains("a.journal"), "{found}");
 }
@@ -159,7 +161,7 @@ fn strict_run_fails_if_a_file_is_not_read() {
     fs::write(dir.join("logs.rar"), b"Rar!\x1a\x07").unwrap();
     output(dir, &["detect", "auth.log", "--no-state", "--strict"]);
 
-    let summary = output(dir, &["detect", ".", "--no-state"]);
+    let summary = output(dir, &["detect", ".", "--no-state", "--allow-incomplete"]);
     assert!(summary.lines().next().unwrap().contains("1 source could not be read"), "{summary}");
     assert_eq!(run(dir, &["detect", ".", "--no-state", "--strict"]).status.code(), Some(1));
 }

@@ -117,11 +117,11 @@ fn rule_file_may_be_utf16() {
 }
 
 #[test]
-fn unreadable_file_is_reported_without_failing_the_run() {
+fn unreadable_file_is_reported_and_the_others_are_read() {
     let temp = logs();
     let arguments = ["detect", "--no-state", "--json", "good.log", "absent.log"];
     let output = run(temp.path(), &arguments);
-    assert_eq!(code(&output), 0);
+    assert_eq!(code(&output), 5);
     assert!(text(&output.stderr).contains("absent.log"));
     let json: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!(json["verdicts"]["total"], 4_000);

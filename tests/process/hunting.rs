@@ -123,6 +123,7 @@ fn sorted_export_says_that_it_is_cut() {
 
     assert_eq!(text(&result.stdout).lines().count(), 10_000);
     assert!(text(&result.stderr).contains("at most 10000 events"));
+    assert_eq!(result.status.code(), Some(5));
 }
 
 #[test]

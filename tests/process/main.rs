@@ -31,6 +31,7 @@ mod forecast;
 mod hunting;
 mod incident_pages;
 mod incidents;
+mod incomplete;
 mod indicators;
 mod intrusions;
 mod invitations;

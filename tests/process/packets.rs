@@ -40,3 +40,18 @@ fn unreadable_parts_of_a_capture_are_reported() {
     let (is_success, printed) = detect(&bytes);
     assert!(!is_success && printed.contains("unsupported link type 127"), "{printed}");
 }
+
+#[test]
+fn packets_without_events_leave_a_capture_complete() {
+    let temp = tempfile::tempdir().unwrap();
+    let mut bytes = Pcap::new(1).bytes;
+    let arp = [&[0xff; 12][..], &[0x08, 0x06], &[0; 28]].concat();
+    let length = (arp.len() as u32).to_le_bytes();
+    let first_time = bytes[24..32].to_vec();
+    bytes.extend([&first_time[..], &length, &length, &arp].concat());
+    fs::write(temp.path().join("a.pcap"), bytes).unwrap();
+
+    let output = run(temp.path(), &["detect", "a.pcap", "--no-state"]);
+
+    assert!(output.status.success() && text(&output.stdout).contains("non-IP"), "{output:?}");
+}

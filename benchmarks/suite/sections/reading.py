@@ -75,7 +75,7 @@ def measure(context: Context) -> Iterator[Table]:
         context.rounds,
         {
             "search": partial(context.count, "*", logs),
-            "detect": partial(context.watchfire, "detect --no-state --quiet", logs),
+            "detect": partial(context.watchfire, "detect --no-state -q --allow-incomplete", logs),
             "crate": partial(convert_with_crate, logs),
         },
     )

@@ -54,7 +54,7 @@ def compare(context: Context, job: Job, table: Table) -> None:
     times = alternate(
         context.rounds if context.scale == 1 else 1,
         {
-            "watchfire": lambda: context.watchfire(detect, rules),
+            "watchfire": lambda: context.watchfire(detect, rules, "--allow-incomplete"),
             "rsigma": lambda: context.run([*rsigma.split(), rules]),
         },
     )

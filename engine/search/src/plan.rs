@@ -175,7 +175,9 @@ impl Search {
         let rows = take(&mut found.events).into_values().chain(ranked);
         let mut response = self.present(rows, &mut found.extension.census, enrich);
         response.next = next;
-        response.hints.extend(self.ranking_hint(response.events.len(), found.matched, is_cut));
+        let hint = self.ranking_hint(response.events.len(), found.matched, is_cut);
+        response.truncated = hint.is_some();
+        response.hints.extend(hint);
 
         // A list has groupings only if a summary was requested: one for each of `SUMMARY_FIELDS`.
         for grouping in 0..self.goal.groupings.len() {

@@ -99,6 +99,9 @@ pub struct SearchResponse {
     /// Advice on the query, such as a field that may be misspelled.
     #[serde(default, with = "crate::json_only")]
     pub hints: Vec<String>,
+    /// Whether `sort`, `dedup` or `head` has more results, which no further page returns.
+    #[serde(default, with = "crate::json_only")]
+    pub truncated: bool,
 }
 
 impl SearchResponse {

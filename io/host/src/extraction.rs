@@ -5,7 +5,7 @@
 
 use crate::read::{InputLocation, Member};
 use crate::scratch::ScratchDir;
-use crate::walk::{InputFile, MAX_INPUTS, WalkResult};
+use crate::walk::{InputFile, MAX_INPUTS, WalkResult, is_metadata, is_stray};
 use std::fs::{self, File};
 use std::io::{self, Read, Write as _};
 use std::ops::ControlFlow;
@@ -47,6 +47,7 @@ struct Extracted {
     /// `None` if the member is empty or no log.
     input: Option<InputFile>,
     problem: Option<String>,
+    is_stray: bool,
 }
 
 struct Extractor {
@@ -75,7 +76,7 @@ impl Extractor {
                     "cannot extract the archive ({error}){outcome}; TMPDIR sets the directory for \
                      extraction"
                 );
-                out.add_problem(own.location.to_string(), reason, can_stream);
+                out.add_problem(own.location.to_string(), reason, false);
                 if can_stream {
                     out.add_input(own);
                 }
@@ -85,22 +86,22 @@ impl Extractor {
 
         members.sort_by(|a, b| a.name.cmp(&b.name));
 
-        for Extracted { name, input, problem } in members {
+        for Extracted { name, input, problem, is_stray } in members {
             let name = name.display().to_string();
             if let Some(reason) = problem {
-                out.add_problem(name.clone(), reason, true);
+                out.add_problem(name.clone(), reason, is_stray);
             }
             let Some(input) = input else { continue };
             match open_archive(&input) {
                 Some(inner) if depth < MAX_DEPTH => self.add_archive(input, inner, depth + 1, out),
                 Some(_) => {
-                    out.add_problem(name, "archive nested too deeply: extract it first", true)
+                    out.add_problem(name, "archive nested too deeply: extract it first", false)
                 }
                 None => out.add_input(input),
             }
         }
         if let Some(error) = damage {
-            out.add_problem(own.location.to_string(), error.to_string(), depth > 1);
+            out.add_problem(own.location.to_string(), error.to_string(), false);
         }
     }
 
@@ -165,9 +166,9 @@ impl Extractor {
             name: PathBuf::from(format!("{archive}/{}", parts.join("/"))),
             input: None,
             problem: None,
+            is_stray: false,
         };
-        // Other hidden files are read, because a member cannot be named as one in a directory can.
-        if parts.iter().any(|part| part.starts_with("._") || [".DS_Store", ".git"].contains(part)) {
+        if parts.iter().copied().any(is_metadata) {
             return Ok(member);
         }
         let content = match file.content {
@@ -179,7 +180,10 @@ impl Extractor {
         let mut read_error = content.take(SNIFF_BYTES as u64).read_to_end(&mut head).err();
         let packing = match sniff(&head) {
             Ok(packing) => packing,
-            Err(format) => return Ok(Extracted { problem: Some(format.to_string()), ..member }),
+            Err(format) => {
+                let is_stray = is_stray(&member.name, format);
+                return Ok(Extracted { problem: Some(format.to_string()), is_stray, ..member });
+            }
         };
 
         if !head.is_empty() {

@@ -37,7 +37,7 @@ pub use follow::{Follower, Step};
 pub use read::{ByteSource, Error as ReadError, InputLocation};
 pub use segment::{FollowCheckpoint, Segment};
 pub use unpacking::Packing;
-pub use walk::{InputFile, WalkProblem, WalkResult, walk, walk_followable};
+pub use walk::{InputFile, WalkProblem, WalkResult, walk, walk_followable, walk_with_hidden};
 
 /// The version of the program, as reports and findings name it.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");

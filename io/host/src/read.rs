@@ -243,6 +243,11 @@ impl ByteSource {
         self.text.problems()
     }
 
+    /// Returns whether one of the [`problems`](Self::problems) is a loss of records.
+    pub fn has_lost_records(&self) -> bool {
+        self.text.has_lost_records()
+    }
+
     /// Returns the raw bytes read so far, before decompression. Compare with
     /// [`InputFile::size`](super::walk::InputFile::size) for progress.
     pub fn consumed(&self) -> u64 {

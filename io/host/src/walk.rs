@@ -2,6 +2,9 @@
 //!
 //! Directories are walked in sorted order, so the same tree gives the same run. An unreadable path
 //! is reported as a problem and never aborts the run.
+//!
+//! A *stray* file lies among logs but is none, such as a README or a program. Skipping it leaves
+//! nothing out.
 
 use super::read::InputLocation;
 use super::rotation::is_rotated;
@@ -10,7 +13,7 @@ use std::fs::{self, File, Metadata};
 use std::io::Read;
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::{Path, PathBuf};
-use unpacking::{Packing, SNIFF_BYTES, sniff};
+use unpacking::{Packing, SNIFF_BYTES, UnsupportedFormat, sniff};
 
 /// Inputs per run: a year of hourly logs of a dozen kinds. More suggests a wrong path, such as `/`.
 pub const MAX_INPUTS: usize = 100_000;
@@ -20,6 +23,17 @@ pub const MAX_DEPTH: usize = 32;
 
 /// Problems retained, so that a run over the wrong directory cannot fill the screen or memory.
 pub const MAX_PROBLEMS: usize = 1_000;
+
+/// The words with which the names of logs and their exports end.
+const LOG_ENDINGS: &[&str] = &[
+    "log", "evtx", "journal", "pcap", "pcapng", "json", "jsonl", "ndjson", "csv", "tsv", "syslog",
+    "messages", "secure",
+];
+
+const COMPRESSION_ENDINGS: &[&str] = &["gz", "zst", "bz2", "xz"];
+
+/// Parts of the names of files without events, which CloudTrail and Zeek put beside their logs.
+const COMPANION_NAMES: &[&str] = &["_cloudtrail-digest_", "stdout.", "stderr."];
 
 /// An input found by [`walk`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,8 +57,30 @@ impl InputFile {
 pub struct WalkProblem {
     pub name: String,
     pub reason: String,
-    /// Whether it concerns only a part of an archive, whose other members are read.
-    pub is_in_archive: bool,
+    /// Whether the path is a stray file. Otherwise logs may have been left out.
+    pub is_stray: bool,
+}
+
+/// Returns whether a file's name, such as `auth.log.2.gz`, says that it is a log. Such a file is
+/// never stray, whatever its content.
+pub fn has_log_name(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
+    let is_rotation_suffix = |word: &&str| {
+        word.bytes().all(|byte| byte.is_ascii_digit()) || COMPRESSION_ENDINGS.contains(word)
+    };
+    let ending = name.rsplit(['.', '-', '_']).find(|word| !is_rotation_suffix(word));
+    ending.is_some_and(|ending| LOG_ENDINGS.contains(&ending))
+        && !COMPANION_NAMES.iter().any(|part| name.contains(part))
+}
+
+/// Returns whether a file in a directory or an archive is stray, given that its format is refused.
+pub(crate) fn is_stray(path: &Path, format: UnsupportedFormat) -> bool {
+    !format.can_hold_logs() && !has_log_name(path)
+}
+
+/// Returns whether a name is that of the metadata of Git or macOS, which is never read.
+pub(crate) fn is_metadata(name: &str) -> bool {
+    name.starts_with("._") || [".DS_Store", ".git"].contains(&name)
 }
 
 /// The inputs found by [`walk`], and the paths that it skipped.
@@ -56,6 +92,8 @@ pub struct WalkResult {
     pub problems: Vec<WalkProblem>,
     /// The number of problems beyond that limit.
     pub more_problems: u64,
+    /// The number of stray files among those.
+    pub more_strays: u64,
     /// The number of hidden entries skipped in directories.
     pub hidden: u64,
     /// The number of sockets, devices and pipes skipped in directories.
@@ -67,16 +105,12 @@ pub struct WalkResult {
 }
 
 impl WalkResult {
-    pub(crate) fn add_problem(
-        &mut self,
-        name: String,
-        reason: impl Into<String>,
-        is_in_archive: bool,
-    ) {
+    pub(crate) fn add_problem(&mut self, name: String, reason: impl Into<String>, is_stray: bool) {
         if self.problems.len() < MAX_PROBLEMS {
-            self.problems.push(WalkProblem { name, reason: reason.into(), is_in_archive });
+            self.problems.push(WalkProblem { name, reason: reason.into(), is_stray });
         } else {
             self.more_problems += 1;
+            self.more_strays += u64::from(is_stray);
         }
     }
 
@@ -90,17 +124,15 @@ impl WalkResult {
     }
 }
 
-/// Expands files, directories (recursively) and `-` for standard input.
+/// Expands files, directories (recursively) and `-` for standard input. It skips hidden entries:
+/// in a directory that programs write to, they are unfinished copies and bookkeeping.
 pub fn walk(paths: &[PathBuf]) -> WalkResult {
-    let mut walker = Walker::default();
-    for path in paths {
-        if path.as_os_str() == "-" {
-            walker.stdin();
-        } else {
-            walker.visit(path, true, 0);
-        }
-    }
-    walker.out
+    Walker::default().run(paths)
+}
+
+/// Like [`walk`], but includes hidden entries, which in collected logs are evidence like any other.
+pub fn walk_with_hidden(paths: &[PathBuf]) -> WalkResult {
+    Walker { reads_hidden: true, ..Walker::default() }.run(paths)
 }
 
 /// Expands `paths` into logs to follow. Their rotated files are returned separately, because
@@ -155,9 +187,21 @@ struct Walker {
     visited: BTreeSet<(u64, u64)>,
     /// Whether standard input has been added.
     stdin: bool,
+    reads_hidden: bool,
 }
 
 impl Walker {
+    fn run(mut self, paths: &[PathBuf]) -> WalkResult {
+        for path in paths {
+            if path.as_os_str() == "-" {
+                self.stdin();
+            } else {
+                self.visit(path, true, 0);
+            }
+        }
+        self.out
+    }
+
     fn problem(&mut self, location: InputLocation, reason: impl Into<String>) {
         self.out.add_problem(location.to_string(), reason, false);
     }
@@ -185,7 +229,7 @@ impl Walker {
         } else if kind.is_dir() {
             self.visit_dir(path, depth);
         } else if kind.is_file() {
-            self.visit_file(path, &meta);
+            self.visit_file(path, &meta, explicit);
         } else if !explicit {
             self.out.special += 1;
         } else if kind.is_fifo() || kind.is_char_device() {
@@ -217,8 +261,11 @@ impl Walker {
 
         children.sort();
         for child in children {
-            let name = child.file_name().map(|name| name.as_encoded_bytes());
-            if name.is_some_and(|name| name.starts_with(b".")) {
+            let name = child.file_name().unwrap_or_default().to_string_lossy();
+            if is_metadata(&name) {
+                continue;
+            }
+            if name.starts_with('.') && !self.reads_hidden {
                 self.out.hidden += 1;
             } else {
                 self.visit(&child, false, depth + 1);
@@ -226,7 +273,7 @@ impl Walker {
         }
     }
 
-    fn visit_file(&mut self, path: &Path, meta: &Metadata) {
+    fn visit_file(&mut self, path: &Path, meta: &Metadata, explicit: bool) {
         let location = InputLocation::File(path.to_owned());
         if meta.len() == 0 {
             if self.out.empty.len() < MAX_INPUTS {
@@ -242,7 +289,10 @@ impl Walker {
             Ok(Ok(packing)) => {
                 self.out.add_input(InputFile { location, size: Some(meta.len()), packing })
             }
-            Ok(Err(unsupported)) => self.problem(location, unsupported.message()),
+            Ok(Err(format)) => {
+                let is_stray = !explicit && is_stray(path, format);
+                self.out.add_problem(location.to_string(), format.message(), is_stray);
+            }
             Err(error) => self.problem(location, error.to_string()),
         }
     }
@@ -276,7 +326,7 @@ mod tests {
         let _socket = std::os::unix::net::UnixListener::bind(root.join("s")).unwrap();
         let w = walk(&[root.to_owned(), root.join("c.log"), "-".into(), "-".into()]);
         assert_eq!(names(&w, root), ["a.log", "b/2.log", "b/deep/1.log", "c.log", "-"]);
-        assert_eq!((w.hidden, w.special, w.empty.len()), (2, 1, 1));
+        assert_eq!((w.hidden, w.special, w.empty.len()), (1, 1, 1));
         // The file link, the root link, the repeated file and the repeated stdin.
         assert_eq!(w.duplicates, 4);
         assert_eq!(w.inputs.iter().filter_map(|i| i.size).sum::<u64>(), 20);
@@ -289,6 +339,17 @@ mod tests {
         let path = dir.path().join(".log");
         fs::write(&path, "text\n").unwrap();
         assert_eq!(walk(&[path]).inputs.len(), 1);
+    }
+
+    #[test]
+    fn log_names_are_recognized_after_rotation() {
+        for name in ["a/auth.log.2.gz", "secure-20260105", "access_log", "Security.EVTX"] {
+            assert!(has_log_name(Path::new(name)), "{name}");
+        }
+        let digest = "1_CloudTrail-Digest_eu-west-1_main_eu-west-1_20260105T080000Z.json.gz";
+        for name in ["a.log/README", "lastlog", ".auth.log.swp", "stderr.log", "12", digest] {
+            assert!(!has_log_name(Path::new(name)), "{name}");
+        }
     }
 
     #[test]

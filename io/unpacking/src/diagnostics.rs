@@ -14,6 +14,10 @@ const MAX_NAMED_GAPS: usize = 8;
 /// The number of characters shown of a member's name, so that it fits on one line.
 const MAX_NAME_CHARS: usize = 120;
 
+/// The malformed packets that a capture may have and still count as read in full. Any network
+/// carries a few.
+const MAX_MALFORMED_PACKETS: u64 = 100;
+
 pub(crate) const TOO_MANY_ZEROS: &str = "too many zero bytes for a text file: it may be corrupt";
 
 /// The diagnostics of one source, shared by all of its nested readers.
@@ -23,6 +27,9 @@ pub(crate) struct Diagnostics(Arc<Mutex<Counts>>);
 #[derive(Debug, Default)]
 struct Counts {
     zeros: u64,
+    /// Whether zeros follow text, and so stand in the place of records. Rotation by copy and
+    /// truncate leaves them only at the start.
+    has_zeroed_text: bool,
     max_zeros: Option<u64>,
     broken_utf16: bool,
     members: Vec<String>,
@@ -60,6 +67,10 @@ impl Diagnostics {
 
     pub fn add_zeros(&self, count: u64) {
         self.with(|counts| counts.zeros += count);
+    }
+
+    pub fn zeroed_text(&self) {
+        self.with(|counts| counts.has_zeroed_text = true);
     }
 
     pub fn broken_utf16(&self) {
@@ -112,6 +123,24 @@ impl Diagnostics {
         for (problem, count) in problems {
             self.with(|counts| *counts.capture.entry(problem).or_default() += count);
         }
+    }
+
+    /// Returns whether records were lost. Other problems, such as ARP packets, cost no event.
+    pub fn has_lost_records(&self) -> bool {
+        let is_loss = |(problem, count): (&Problem, &u64)| match problem {
+            Problem::LinkType(_) | Problem::BlockType => true,
+            Problem::Malformed => *count > MAX_MALFORMED_PACKETS,
+            Problem::NotIp | Problem::Tunnel | Problem::FlowEvicted => false,
+        };
+        self.with(|counts| {
+            let damaged =
+                [counts.chunks, counts.records, counts.journal_entries, counts.login_records];
+            damaged.iter().any(|count| *count > 0)
+                || counts.has_zeroed_text
+                || !counts.gaps.is_empty()
+                || !counts.members.is_empty()
+                || counts.capture.iter().any(is_loss)
+        })
     }
 
     /// Returns one line for each problem, to be shown to the user with the source.

@@ -121,6 +121,11 @@ impl Unpacked {
     pub fn problems(&self) -> Vec<String> {
         self.diagnostics.messages()
     }
+
+    /// Returns whether one of the [`problems`](Self::problems) is a loss of records.
+    pub fn has_lost_records(&self) -> bool {
+        self.diagnostics.has_lost_records()
+    }
 }
 
 /// If the source is corrupt, the error carries a [`CorruptInput`](crate::CorruptInput). After an

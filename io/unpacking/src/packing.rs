@@ -79,15 +79,17 @@ const UNSUPPORTED: &[(&[u8], &str)] = &[
     (b"Rar!\x1a\x07", "rar archives are not supported: extract the logs first"),
     (b"PK\x07\x08", "multi-part zip archives are not supported: extract the logs first"),
     (b"PAR1", "Parquet is not supported: export to CSV or JSON Lines first"),
-    (b"%PDF-", "a PDF is not a log"),
 ];
 
 /// A format that cannot be read as a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{}", self.message())]
 pub enum UnsupportedFormat {
-    /// A format with a known magic number.
-    Known { advice: &'static str },
+    /// A format that can hold logs.
+    Known {
+        advice: &'static str,
+    },
+    Pdf,
     /// Any other content that is not text.
     Binary,
 }
@@ -96,8 +98,13 @@ impl UnsupportedFormat {
     pub const fn message(self) -> &'static str {
         match self {
             Self::Known { advice } => advice,
+            Self::Pdf => "a PDF is not a log",
             Self::Binary => "binary files are not supported",
         }
+    }
+
+    pub const fn can_hold_logs(self) -> bool {
+        matches!(self, Self::Known { .. })
     }
 }
 
@@ -106,6 +113,9 @@ impl UnsupportedFormat {
 pub fn sniff(head: &[u8]) -> Result<Packing, UnsupportedFormat> {
     if let Some(&(_, advice)) = UNSUPPORTED.iter().find(|(magic, _)| head.starts_with(magic)) {
         return Err(UnsupportedFormat::Known { advice });
+    }
+    if head.starts_with(b"%PDF-") {
+        return Err(UnsupportedFormat::Pdf);
     }
     if let Some((_, packing)) = MAGIC_NUMBERS.iter().find(|(magic, _)| head.starts_with(magic)) {
         return Ok(*packing);

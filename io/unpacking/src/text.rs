@@ -15,13 +15,15 @@ pub(crate) struct WithoutZeros<R> {
     diagnostics: Diagnostics,
     /// Whether the text returned so far ends without a line break.
     mid_line: bool,
+    /// Whether any text has been returned.
+    has_text: bool,
     /// The length of the current run of zero bytes, which may span reads.
     zeros: usize,
 }
 
 impl<R> WithoutZeros<R> {
     pub const fn new(inner: R, diagnostics: Diagnostics) -> Self {
-        Self { inner, diagnostics, mid_line: false, zeros: 0 }
+        Self { inner, diagnostics, mid_line: false, has_text: false, zeros: 0 }
     }
 
     /// Compacts `bytes` in place and returns the new length.
@@ -33,12 +35,16 @@ impl<R> WithoutZeros<R> {
             if byte == 0 {
                 removed += 1;
                 self.zeros += 1;
+                if self.zeros == GAP_BYTES && self.has_text {
+                    self.diagnostics.zeroed_text();
+                }
                 // A gap becomes one line break, at the zero that makes the run long enough.
                 if self.zeros != GAP_BYTES || !self.mid_line {
                     continue;
                 }
                 byte = b'\n';
             } else {
+                self.has_text = true;
                 self.zeros = 0;
             }
 
@@ -60,6 +66,7 @@ impl<R: Read> Read for WithoutZeros<R> {
             let Some(last) = bytes.last() else { return Ok(0) };
             if memchr::memchr(0, bytes).is_none() {
                 self.mid_line = *last != b'\n';
+                self.has_text = true;
                 self.zeros = 0;
                 return Ok(n);
             }

@@ -130,6 +130,8 @@ pub struct Input {
     pub received: DatagramStats,
     /// Problems with the input as a whole.
     pub problems: Vec<String>,
+    /// Whether one of the problems is that records were lost.
+    pub is_incomplete: bool,
     /// The raw bytes read, before decompression.
     pub consumed: u64,
     /// Compares data quality with the start of the input, or with the position it resumed at.
@@ -232,6 +234,7 @@ impl Input {
             segment_end: None,
             received: DatagramStats::default(),
             problems: Vec::new(),
+            is_incomplete: false,
             consumed: 0,
             quality: QualityMonitor::default(),
             fields: FieldCounts::default(),
@@ -305,7 +308,9 @@ impl Input {
         self.segment = None;
     }
 
+    /// Records that a part of the input could not be read.
     fn add_problem(&mut self, problem: String) {
+        self.is_incomplete = true;
         if self.problems.len() < MAX_PROBLEMS {
             self.problems.push(problem);
         }
@@ -396,9 +401,8 @@ impl Input {
 
         // At the end of a single pass, collect the parts that decompression had to skip.
         if let (Reader::Once(source), Ok(Step::Data(0)) | Err(_)) = (&reader, &step) {
-            for problem in source.problems() {
-                self.add_problem(problem);
-            }
+            self.is_incomplete |= source.has_lost_records();
+            self.problems.extend(source.problems());
         }
         self.reader = Some(reader);
         Ok((bytes, step))

@@ -10,6 +10,7 @@ pub mod explanation;
 pub mod findings;
 pub mod inputs;
 pub mod labels;
+pub mod malformed;
 pub mod missing_fields;
 pub mod parallel_decoding;
 pub mod reader;

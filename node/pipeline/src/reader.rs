@@ -425,7 +425,7 @@ fn summarize(input: &Input, late: u64) -> InputSummary {
         relays: input.relays.clone(),
         end: input.end_checkpoint(),
         problems: describe_problems(input, late),
-        is_incomplete: !input.problems.is_empty(),
+        is_incomplete: input.is_incomplete,
         assumptions: input.assumptions(),
         quarantined: QuarantineSample::first_of(decoder, MAX_QUARANTINE_SAMPLES),
     }

@@ -4,6 +4,7 @@
 //! baselines of hosts and accounts. `Input::advance(false)` decodes until it has a full batch.
 
 use crate::inputs::{Error as InputError, Input, InputPoll};
+use crate::malformed;
 use cluster::BoxFuture;
 use domain::{EventBatch, SiteId, SourceId, Timestamp};
 use enrichment::ContextTables;
@@ -11,7 +12,7 @@ use entities::snapshot::MAX_BUNDLED_ENTITIES;
 use entities::{IncidentBudget, Monitor, Snapshot};
 use features::networks::InternalNetworks;
 use features::{CrossShardState, FeatureLimits, Featurizer};
-use host::InputLocation;
+use host::{InputLocation, WalkProblem};
 use learning::{TrainingConfig, TrainingSample};
 use models::bundle::Bundle;
 use parsers::DecoderOptions;
@@ -35,6 +36,8 @@ pub struct TrainedBundle {
     pub events: u64,
     /// Descriptions of the baselines that the bundle lacks.
     pub warnings: Vec<String>,
+    /// The logs that were not read in full.
+    pub unread: Vec<WalkProblem>,
 }
 
 /// The time at which an input continues, by which inputs are merged.
@@ -59,6 +62,7 @@ pub fn train_bundle<'a>(
         let mut sample = TrainingSample::default();
         let mut monitor = Monitor::new(IncidentBudget::default(), settings.seed);
         let mut events = 0;
+        let mut unread = Vec::new();
         // The first event time of each input, by which the second pass merges them.
         let mut starts: Vec<InputTime> = Vec::new();
 
@@ -87,6 +91,7 @@ pub fn train_bundle<'a>(
                 sample.add(&features, |_| true);
                 events += batch.events.len() as u64;
             }
+            unread.extend(unread_part(location, &input));
         }
 
         let (files, pipes): (Vec<_>, Vec<_>) =
@@ -105,8 +110,22 @@ pub fn train_bundle<'a>(
             warnings.extend(limit_warning(&windows, monitor.status().entities));
             bundle = windows.add_to(bundle).map_err(learning::Error::from)?;
         }
-        Ok(TrainedBundle { bundle, events, warnings })
+        Ok(TrainedBundle { bundle, events, warnings, unread })
     })
+}
+
+/// Describes what was left out of an input that has ended, if anything.
+fn unread_part(location: &InputLocation, input: &Input) -> Option<WalkProblem> {
+    let counts = input.counts();
+    let is_named = false;
+    let reason = if input.is_incomplete {
+        input.problems.join("; ")
+    } else if malformed::has_many(location.name(), is_named, &counts) {
+        format!("{} of {} records are malformed", counts.quarantined, counts.read)
+    } else {
+        return None;
+    };
+    Some(WalkProblem { name: location.to_string(), reason, is_stray: false })
 }
 
 fn pipe_warning(pipe: &InputLocation) -> String {

@@ -308,9 +308,9 @@ pub async fn run(
 fn rejected_inputs(request: &RunRequest) -> Vec<InputSummary> {
     let problems = request.problems.iter().cloned();
     problems
-        .map(|RejectedInput { name, reason, .. }| InputSummary {
+        .map(|RejectedInput { name, reason, is_stray }| InputSummary {
             name,
-            is_incomplete: true,
+            is_incomplete: !is_stray,
             problems: vec![reason],
             ..Default::default()
         })
@@ -378,6 +378,7 @@ async fn train_on_baseline(request: &mut RunRequest) -> Result<Vec<String>, Erro
     let trained =
         training::train_bundle(baseline, options, internal_networks, &tables, settings).await?;
     request.bundle = Some(Arc::new(trained.bundle));
+    request.problems.extend(trained.unread);
     Ok(trained.warnings)
 }
 

@@ -10,7 +10,7 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, BufWriter, Write};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
@@ -112,6 +112,11 @@ const JOBS: [Job; 11] = {
         },
     ]
 };
+
+/// Returns whether a job ran to its end. A few of SigmaHQ's rules may not load.
+fn has_result(status: ExitStatus) -> bool {
+    status.success() || status.code() == Some(crate::exit::INCOMPLETE.into())
+}
 
 /// A binary and its working directory.
 struct Program<'a> {
@@ -399,7 +404,7 @@ impl Program<'_> {
         let output = output.with_context(|| self.path.display().to_string())?;
         let stderr = String::from_utf8_lossy(&output.stderr);
         let path = self.path.display();
-        ensure!(output.status.success(), "`{path} {line}` failed: {}", stderr.trim());
+        ensure!(has_result(output.status), "`{path} {line}` failed: {}", stderr.trim());
         Ok(())
     }
 
@@ -431,7 +436,7 @@ impl Program<'_> {
         valgrind.arg(&self.path);
         let output = self.prepare(valgrind, self.dir, line).output();
         let output = output.context("cannot run valgrind; install it to count instructions")?;
-        ensure!(output.status.success(), "valgrind: {}", String::from_utf8_lossy(&output.stderr));
+        ensure!(has_result(output.status), "valgrind: {}", String::from_utf8_lossy(&output.stderr));
 
         let counted = std::fs::read_to_string(self.dir.join("counted"))?;
         let sum = counted.lines().find_map(|line| line.strip_prefix("summary: "));

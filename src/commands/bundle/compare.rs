@@ -159,7 +159,7 @@ impl CompareArgs {
 
     /// Runs detection on the logs with `bundle` and the built-in rules.
     async fn analyze(&self, bundle: Bundle, budget: Budget) -> Result<Analysis> {
-        let (inputs, problems) = paths::logs(&self.on);
+        let (inputs, problems) = paths::require_logs(&self.on, "read")?;
         let request = RunRequest {
             problems,
             bundle: Some(Arc::new(bundle)),
@@ -171,7 +171,10 @@ impl CompareArgs {
         let report = standalone::run(request, stop, drop).await?;
 
         for source in &report.sources {
-            if let Some(problem) = source.problems.first() {
+            let is_malformed = paths::has_many_malformed(&source.name, &source.counts, &self.on);
+            if source.is_incomplete || is_malformed {
+                let problem =
+                    source.problems.first().map_or("many malformed records", String::as_str);
                 bail!("{}: {problem}", source.name);
             }
         }

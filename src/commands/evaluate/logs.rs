@@ -5,6 +5,7 @@ mod campaigns;
 use crate::commands::detect::run_with_progress;
 use crate::dates::DateArgs;
 use crate::networks::NetworkArgs;
+use crate::options::IncompleteArgs;
 use crate::parser_files::ParserArgs;
 use crate::paths;
 use crate::prompt::{Output, print, print_json, progress_bar};
@@ -18,8 +19,10 @@ use report::RunReport;
 use rules::RuleSet;
 use serde_json::json;
 use standalone::RunRequest;
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::PathBuf;
+use std::process::ExitCode;
 use std::sync::Arc;
 
 const AFTER_HELP: &str = "\
@@ -74,20 +77,30 @@ pub struct Args {
     /// Output format
     #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     output: Output,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
-pub fn run(args: &Args) -> Result<()> {
+pub fn run(args: &Args) -> Result<ExitCode> {
     let campaigns =
         campaigns::read(&args.labels).with_context(|| args.labels.display().to_string())?;
 
     let mut outcomes = Vec::new();
     let mut hosts = 0;
     let mut days = 0.0;
+    let mut unread = BTreeSet::new();
     for method in &METHODS {
         let report = analyze(args, method)?;
         let Some((first, last)) = report.first_event.zip(report.last_event) else {
             bail!("the logs have no events; `watchfire detect` says why");
         };
+        for source in &report.sources {
+            if source.is_incomplete
+                || paths::has_many_malformed(&source.name, &source.counts, &args.paths)
+            {
+                unread.insert(source.name.clone());
+            }
+        }
         hosts = report.windows.hosts;
         days = last.since(first) / 86_400.0;
         outcomes.push(Outcome::new(method.name, &report, &campaigns));
@@ -97,15 +110,20 @@ pub fn run(args: &Args) -> Result<()> {
         let names: Vec<&str> = campaigns.iter().map(|campaign| campaign.name.as_str()).collect();
         print_json(
             &json!({ "campaigns": names, "hosts": hosts, "days": days, "methods": outcomes }),
-        )
+        )?;
     } else {
-        print(&table(&campaigns, &outcomes, hosts, days)?)
+        print(&table(&campaigns, &outcomes, hosts, days)?)?;
     }
+
+    for name in &unread {
+        eprintln!("watchfire: {}: not read in full; `watchfire detect` says why", visible(name));
+    }
+    Ok(args.incomplete.exit_code(unread.is_empty()))
 }
 
 /// Runs detection on the logs with only the parts that `method` uses.
 fn analyze(args: &Args, method: &Method) -> Result<RunReport> {
-    let (inputs, _) = paths::require_logs(&args.paths, "read")?;
+    let (inputs, problems) = paths::require_logs(&args.paths, "read")?;
     let Some(size) = inputs.iter().map(|input| input.size).sum::<Option<u64>>() else {
         bail!("the logs are read three times, so they must be files and not a pipe");
     };
@@ -113,6 +131,7 @@ fn analyze(args: &Args, method: &Method) -> Result<RunReport> {
     let (rules, _) =
         if method.uses_rules { RuleSet::load_with_built_in(&[]) } else { RuleSet::load_only(&[]) };
     let request = RunRequest {
+        problems,
         options: args.dates.options_with(args.parsers.load(None)?),
         internal_networks: args.networks.internal(),
         seed: args.seed,

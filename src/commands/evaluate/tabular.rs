@@ -9,6 +9,7 @@
 mod files;
 mod output;
 
+use crate::options::IncompleteArgs;
 use crate::output_file::{Kind, OutputFile};
 use crate::prompt::progress_bar;
 use anyhow::{Context, Result, bail};
@@ -30,6 +31,7 @@ use report::evaluation::{EvaluationInputs, evaluation};
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::{Path, PathBuf};
+use std::process::ExitCode;
 use std::sync::Arc;
 
 const AFTER_HELP: &str = "\
@@ -98,9 +100,11 @@ pub struct Args {
     /// Exclude a column, such as another form of the label (repeatable)
     #[arg(long, value_name = "COLUMN")]
     ignore: Vec<String>,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
-pub fn run(arguments: &Args) -> Result<()> {
+pub fn run(arguments: &Args) -> Result<ExitCode> {
     let tables = [&arguments.train, &arguments.test];
     let scores = OutputFile::new(&arguments.scores, Kind::Scores, tables)?;
     let report = OutputFile::optional(arguments.report.as_deref(), Kind::Report, tables)?;
@@ -161,7 +165,7 @@ pub fn run(arguments: &Args) -> Result<()> {
     } else {
         print!("{text}");
     }
-    Ok(())
+    Ok(arguments.incomplete.exit_code(train.is_complete && test.is_complete))
 }
 
 /// The trained models and the mapping from table columns to features.

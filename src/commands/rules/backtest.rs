@@ -1,8 +1,9 @@
 //! `watchfire rules backtest`: counts a rule's hits in a cluster's archive.
 
-use super::cases::is_case_file;
+use super::source::rule_files;
 use crate::backend::BackendArgs;
 use crate::commands::search::{RangeArgs, output, with_spinner};
+use crate::options::IncompleteArgs;
 use crate::paths;
 use crate::prompt::ClusterArgs;
 use admin::rules::{RuleCatalog, RuleStore};
@@ -12,6 +13,7 @@ use pipeline::adapters::documents::RULES;
 use rules::RuleSet;
 use search::{BacktestRequest, BacktestSubject};
 use std::path::Path;
+use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -28,16 +30,18 @@ pub struct Arguments {
     range: RangeArgs,
     #[command(flatten)]
     cluster: ClusterArgs,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
-pub fn run(Arguments { rule, range, cluster }: &Arguments) -> Result<()> {
+pub fn run(Arguments { rule, range, cluster, incomplete }: &Arguments) -> Result<ExitCode> {
     let path = Path::new(rule);
-    let subject = if path.exists() || paths::is_yaml(path) {
+    let (subject, is_loaded) = if path.exists() || paths::is_yaml(path) {
         from_files(path)?
     } else {
         let backend = BackendArgs { state: None, cluster: Some(cluster.cluster.clone()) };
         let store = backend.read(RULES, |dir| Ok(RuleStore::open(dir)?))?;
-        RuleCatalog::new(store, None).subject(rule, None)?
+        (RuleCatalog::new(store, None).subject(rule, None)?, true)
     };
 
     let request = BacktestRequest {
@@ -48,14 +52,15 @@ pub fn run(Arguments { rule, range, cluster }: &Arguments) -> Result<()> {
     };
     let report =
         crate::block_on(async { Ok(with_spinner(cluster.open()?.backtest(&request)).await?) })?;
-    output::print_backtest(cluster.output, &report)
+    output::print_backtest(cluster.output, &report)?;
+    Ok(incomplete.exit_code(is_loaded && report.missing.is_empty()))
 }
 
 /// Loads the rules in a file or directory, without the built-in ones. Rules that a correlation
-/// refers to are left out of `ids`, so that only the correlation's hits are counted.
-fn from_files(path: &Path) -> Result<BacktestSubject> {
-    let mut files = paths::yaml_files(&[path.to_owned()])?;
-    files.retain(|(name, text)| !is_case_file(name, text));
+/// refers to are left out of `ids`, so that only the correlation's hits are counted. Also returns
+/// whether all rules load.
+fn from_files(path: &Path) -> Result<(BacktestSubject, bool)> {
+    let files = rule_files(&[path.to_owned()])?;
     let (rules, problems) = RuleSet::load_only(&files);
     paths::report_problems(&problems);
 
@@ -67,5 +72,5 @@ fn from_files(path: &Path) -> Result<BacktestSubject> {
     let ids: Vec<String> =
         rules.rules().filter(|rule| !fed.contains(&rule.id)).map(|rule| rule.id.into()).collect();
     ensure!(!ids.is_empty(), "{} has no usable rules", path.display());
-    Ok(BacktestSubject::Rules { files, ids })
+    Ok((BacktestSubject::Rules { files, ids }, paths::are_all_loaded(&problems)))
 }

@@ -4,20 +4,23 @@
 use super::library::RuleLibrary;
 use crate::backend::BackendArgs;
 use crate::dates::DateArgs;
-use crate::options::FormatArgs;
+use crate::options::{FormatArgs, IncompleteArgs};
 use crate::parser_files::ParserArgs;
 use crate::paths;
 use crate::prompt::print_json;
 use admin::rules::{MatchSummary, Mismatch, RecordExcerpt, RuleReplay, describe_actual};
 use anyhow::Result;
 use clap::Args;
-use domain::RuleHit;
+use domain::{IntakeCounts, RuleHit};
 use formatting::plural;
+use host::InputLocation;
+use parsers::Quarantine;
 use pipeline::adapters::documents::RULES;
 use pipeline::adapters::parsers::PARSERS;
 use rules::{EventView, RuleDiagnoser};
 use serde_json::json;
 use std::path::PathBuf;
+use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Lists the matching records. If there are none, shows the closest record and how it differs from the
@@ -47,11 +50,13 @@ pub struct Arguments {
     parsers: ParserArgs,
     #[command(flatten)]
     format: FormatArgs,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
 /// Runs all rules over the logs, since a correlation depends on other rules' matches, and reports
 /// on the chosen one. The *diagnoser* tests each part of that rule, to find the closest record.
-pub fn run(arguments: &Arguments) -> Result<()> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let load = |state| RuleLibrary::load(&arguments.rules, state);
     let mut library = arguments.store.read(RULES, load)?.report_all_hits();
     library.rules.context = crate::commands::context::fetch_tables(&arguments.store)?;
@@ -65,21 +70,23 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     let counted: Vec<_> = counted.map(|rule| (rule.id.to_owned(), rule.title.to_owned())).collect();
     let diagnosis = RuleDiagnoser::from_yaml(library.text(rule.file), &id);
 
-    let (logs, _) = paths::require_logs(&arguments.logs, "read")?;
+    let (logs, problems) = paths::require_logs(&arguments.logs, "read")?;
+    let mut is_complete = library.is_complete && paths::are_all_stray(&problems);
     let mut summary = MatchSummary::default();
     for input in logs.iter().map(|log| &log.location) {
         let mut replay =
             RuleReplay::new(&library.rules, arguments.dates.options_with(parsers.clone()));
+        let earlier = summary.records;
         let on_event = &mut |view: &EventView<'_>, hits: Vec<RuleHit>| {
             summary.record(input, view, &hits, &id, diagnosis.as_ref());
         };
-        replay.read(input, on_event)?;
-        let quarantine = replay.finish(on_event);
-        if let Some(first) = quarantine.records.first() {
-            let count = quarantine.records.len() as u64 + quarantine.overflow;
-            let records = plural(count, "malformed record", "malformed records");
-            eprintln!("watchfire: {input}: {records}: {}", first.reason);
-        }
+        let damage = replay.read(input, on_event)?;
+        let quarantined = print_unread(input, &damage, &replay.finish(on_event));
+
+        let events = summary.records - earlier;
+        let counts = IntakeCounts { events, quarantined, ..IntakeCounts::default() };
+        is_complete &= damage.is_empty()
+            && !paths::has_many_malformed(&input.to_string(), &counts, &arguments.logs);
     }
 
     let mismatch = summary.mismatch(diagnosis.as_ref());
@@ -90,19 +97,33 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         };
         let closest =
             mismatch.map(|closest| json!({ "record": closest.record, "told": closest.diagnosis }));
-        return print_json(&json!({
+        print_json(&json!({
             "id": id, "title": title, "records": summary.records, "of_source": summary.of_source,
             "matches": summary.matches, "first": summary.first,
             "counts": counted.iter().map(counts).collect::<Vec<_>>(), "closest": closest,
-        }));
+        }))?;
+    } else {
+        println!("{title}{}", if library.disabled.contains(&id) { " (off)" } else { "" });
+        print_matches(&summary, &counted);
+        if let Some(mismatch) = &mismatch {
+            print_mismatch(&summary, mismatch);
+        }
+    }
+    Ok(arguments.incomplete.exit_code(is_complete))
+}
+
+/// Prints what could not be read of a log, and returns the number of its malformed records.
+fn print_unread(log: &InputLocation, damage: &[String], quarantine: &Quarantine) -> u64 {
+    for problem in damage {
+        eprintln!("watchfire: {log}: {problem}");
     }
 
-    println!("{title}{}", if library.disabled.contains(&id) { " (off)" } else { "" });
-    print_matches(&summary, &counted);
-    if let Some(mismatch) = &mismatch {
-        print_mismatch(&summary, mismatch);
+    let count = quarantine.records.len() as u64 + quarantine.overflow;
+    if let Some(first) = quarantine.records.first() {
+        let records = plural(count, "malformed record", "malformed records");
+        eprintln!("watchfire: {log}: {records}: {}", first.reason);
     }
-    Ok(())
+    count
 }
 
 /// Prints the matching records and, for a correlation, the match counts of its rules.

@@ -4,7 +4,7 @@
 //! from `--rules`. An edit is a user's stored version of one rule, which overrides the original. A
 //! correlation is a Sigma rule that counts the hits of other rules.
 
-use super::is_case_file;
+use super::source::rule_files;
 use crate::paths;
 use admin::rules::{BUILT_IN, RuleStore};
 use anyhow::{Result, bail};
@@ -31,6 +31,8 @@ pub struct RuleLibrary {
     pub disabled: BTreeSet<String>,
     /// IDs of the rules that an edit overrides.
     pub edited: BTreeSet<String>,
+    /// Whether all rules in the given paths were loaded.
+    pub is_complete: bool,
     /// The name and YAML of each rule file that is not built in.
     files: Vec<(String, String)>,
     /// The built-in files that have an edited rule.
@@ -60,8 +62,7 @@ impl RuleLibrary {
         store: RuleStore,
         load_with_built_in: impl Fn(&[(String, String)]) -> (RuleSet, Vec<LoadProblem>),
     ) -> Result<Self> {
-        let mut supplied = paths::yaml_files(rule_paths)?;
-        supplied.retain(|(name, text)| !is_case_file(name, text));
+        let supplied = rule_files(rule_paths)?;
         let added = store.files().map(|(name, text)| (format!("{ADDED_PREFIX}{name}"), text));
         let files: Vec<(String, String)> = added.chain(supplied).collect();
 
@@ -78,7 +79,22 @@ impl RuleLibrary {
         paths::report_problems(&problems);
 
         let edited = store.edits.into_keys().collect();
-        Ok(Self { rules, disabled: store.off, edited, files, edited_pack })
+        let is_complete = paths::are_all_loaded(&problems);
+        Ok(Self { rules, disabled: store.off, edited, is_complete, files, edited_pack })
+    }
+
+    /// Returns the rules for detection, which also match `indicators`. Prints those that can never
+    /// fire.
+    pub fn into_rule_set(
+        mut self,
+        parsers: parsers::Parsers,
+        indicators: IndicatorSet,
+        context: SharedTables,
+    ) -> Arc<RuleSet> {
+        self.rules.context = context;
+        let rules = self.rules.with_parsers(parsers);
+        print_unsupported(&rules);
+        Arc::new(rules.with_indicators(Arc::new(indicators)))
     }
 
     /// Makes every rule report its hits, including rules that only feed correlations.
@@ -154,12 +170,13 @@ pub fn load_rules(
     indicators: IndicatorSet,
     context: SharedTables,
 ) -> Result<Arc<RuleSet>> {
-    let mut library = RuleLibrary::load_enabled(rule_paths, built_in, store)?;
-    library.rules.context = context;
-    let library = RuleLibrary { rules: library.rules.with_parsers(parsers), ..library };
+    let library = RuleLibrary::load_enabled(rule_paths, built_in, store)?;
+    Ok(library.into_rule_set(parsers, indicators, context))
+}
 
+fn print_unsupported(rules: &RuleSet) {
     // `rules add` has reported the unsupported rules of its sources.
-    let unread = library.rules.unsupported_sources(|file| !file.starts_with(ADDED_PREFIX));
+    let unread = rules.unsupported_sources(|file| !file.starts_with(ADDED_PREFIX));
     if !unread.is_empty() {
         let rules: usize = unread.iter().map(|(_, rules)| rules).sum();
         let first: Vec<&str> =
@@ -171,5 +188,4 @@ pub fn load_rules(
             first.join(", ")
         );
     }
-    Ok(Arc::new(library.rules.with_indicators(Arc::new(indicators))))
 }

@@ -2,7 +2,7 @@
 
 use super::library::RuleLibrary;
 use crate::backend::BackendArgs;
-use crate::options::FormatArgs;
+use crate::options::{FormatArgs, IncompleteArgs};
 use crate::prompt::print_json;
 use admin::rules::BUILT_IN;
 use anyhow::Result;
@@ -14,6 +14,7 @@ use pipeline::adapters::documents::RULES;
 use rules::RuleInfo;
 use serde_json::{Value, json};
 use std::path::PathBuf;
+use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -47,11 +48,17 @@ pub struct Arguments {
     store: BackendArgs,
     #[command(flatten)]
     format: FormatArgs,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
-pub fn run(args: &Arguments) -> Result<()> {
+pub fn run(args: &Arguments) -> Result<ExitCode> {
     let library = args.store.read(RULES, |state| RuleLibrary::load(&args.rules, state))?;
+    print_rules(args, &library)?;
+    Ok(args.incomplete.exit_code(library.is_complete))
+}
 
+fn print_rules(args: &Arguments, library: &RuleLibrary) -> Result<()> {
     let text = args.text.as_ref().map(|text| text.to_lowercase());
     let technique = args.technique.as_ref().map(|id| id.to_uppercase());
     let is_selected = |rule: &RuleInfo<'_>| {
@@ -73,7 +80,7 @@ pub fn run(args: &Arguments) -> Result<()> {
 
     let version = library.rules.version_without(&library.disabled);
     if args.format.is_json() {
-        let rules: Vec<Value> = selected.iter().map(|rule| rule_json(&library, rule)).collect();
+        let rules: Vec<Value> = selected.iter().map(|rule| rule_json(library, rule)).collect();
         return print_json(&json!({ "version": version.as_str(), "rules": rules }));
     }
 

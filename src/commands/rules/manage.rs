@@ -6,6 +6,7 @@
 
 use super::library::RuleLibrary;
 use crate::backend::BackendArgs;
+use crate::options::IncompleteArgs;
 use crate::parser_files::ParserArgs;
 use admin::rules::{RuleSource, RuleStore, RuleText, RuleTexts};
 use anyhow::{Context, Result, bail};
@@ -39,6 +40,8 @@ pub struct AddArgs {
     license: Option<String>,
     #[command(flatten)]
     pub store: BackendArgs,
+    #[command(flatten)]
+    pub incomplete: IncompleteArgs,
 }
 
 #[derive(Args)]
@@ -48,6 +51,8 @@ pub struct UpdateArgs {
     names: Vec<String>,
     #[command(flatten)]
     pub store: BackendArgs,
+    #[command(flatten)]
+    pub incomplete: IncompleteArgs,
 }
 
 #[derive(Args)]
@@ -72,7 +77,8 @@ pub fn sigmahq_url() -> String {
     std::env::var("WATCHFIRE_SIGMAHQ_URL").unwrap_or_else(|_| SIGMAHQ_URL.to_owned())
 }
 
-pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<()> {
+/// Adds a source, and returns whether all of its rules load.
+pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<bool> {
     let parsers = load_parsers(&args.store)?;
     let mut store = RuleStore::open(state)?;
     let name = match &args.name {
@@ -103,9 +109,10 @@ pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<()> {
         }
     };
     let source = read_source(&from, &args.license.clone().unwrap_or_else(stated))?;
-    check_source(&name, &source, parsers)?;
+    let is_loaded = check_source(&name, &source, parsers)?;
     store.sources.insert(name, source);
-    Ok(store.save()?)
+    store.save()?;
+    Ok(is_loaded)
 }
 
 /// Loads the parsers, which determine the log sources that rules can use.
@@ -124,8 +131,9 @@ fn default_name(source: &str) -> Option<String> {
     (!matches!(stem, "" | "." | "..")).then(|| stem.to_owned())
 }
 
-/// Prints the number of rules in a source and any problems. Fails if no rule is usable.
-fn check_source(name: &str, source: &RuleSource, parsers: Parsers) -> Result<()> {
+/// Prints the number of rules in a source and any problems. Returns whether all rules load, and
+/// fails if none does.
+fn check_source(name: &str, source: &RuleSource, parsers: Parsers) -> Result<bool> {
     let files: Vec<(String, String)> = source.texts(name).collect();
     let (set, problems) = RuleSet::load_only(&files);
     crate::paths::report_problems(&problems);
@@ -140,10 +148,11 @@ fn check_source(name: &str, source: &RuleSource, parsers: Parsers) -> Result<()>
     if unread > 0 {
         println!("  {unread} of them use unsupported log sources and can never fire");
     }
-    Ok(())
+    Ok(crate::paths::are_all_loaded(&problems))
 }
 
-pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<()> {
+/// Reloads sources, and returns whether all of their new rules load.
+pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<bool> {
     let mut store = RuleStore::open(state)?;
     if let Some(unknown) = args.names.iter().find(|name| !store.sources.contains_key(*name)) {
         bail!("unknown source {unknown}; add it with `watchfire rules add`");
@@ -154,6 +163,7 @@ pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<()> {
 
     let parsers = load_parsers(&args.store)?;
     let all: Vec<String> = store.sources.keys().cloned().collect();
+    let mut is_loaded = true;
     for name in all.iter().filter(|name| args.names.is_empty() || args.names.contains(name)) {
         let old = &store.sources[name];
         // A source without an origin, such as a pack's rules, cannot be reloaded.
@@ -161,8 +171,11 @@ pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<()> {
             continue;
         }
         let unchanged = || format!("{name} was not updated");
-        let new = read_source(&old.from, &old.license).with_context(unchanged)?;
-        check_source(name, &new, parsers.clone()).with_context(unchanged)?;
+        let mut new = read_source(&old.from, &old.license).with_context(unchanged)?;
+        is_loaded &= check_source(name, &new, parsers.clone()).with_context(unchanged)?;
+        for title in new.keep_working_rules(old) {
+            println!("  {title} keeps its earlier version, because the new one does not load");
+        }
 
         let before = old.rule_texts();
         let after = new.rule_texts();
@@ -175,7 +188,7 @@ pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<()> {
         // Save after each source, because the next one may fail.
         store.save()?;
     }
-    Ok(())
+    Ok(is_loaded)
 }
 
 fn print_changes(before: &RuleTexts<'_>, after: &RuleTexts<'_>) {
@@ -184,7 +197,7 @@ fn print_changes(before: &RuleTexts<'_>, after: &RuleTexts<'_>) {
     for (id, rule) in after {
         match before.get(id) {
             None => added.push(&rule.title),
-            Some(old) if old.yaml != rule.yaml => changed.push(&rule.title),
+            Some(old) if old.yaml.trim() != rule.yaml.trim() => changed.push(&rule.title),
             Some(_) => {}
         }
     }

@@ -1,5 +1,6 @@
 //! Reads rules from a directory, a zip archive such as a SigmaHQ release, or an HTTPS URL.
 
+use super::cases::is_case_file;
 use crate::paths;
 use admin::rules::published::{
     MAX_ARCHIVE_BYTES, RuleFiles, ZIP_MAGIC, keep_active, read_archive, read_download,
@@ -29,6 +30,25 @@ pub fn read(from: &str) -> Result<RuleFiles> {
     };
 
     keep_active(files).with_context(|| from.to_owned())
+}
+
+/// Returns the name and text of each rule file in `paths`.
+pub fn rule_files(paths: &[PathBuf]) -> Result<Vec<(String, String)>> {
+    let mut files = paths::yaml_files(paths)?;
+    files.retain(|(name, text)| is_rule_file(name, text, paths));
+    Ok(files)
+}
+
+/// Returns whether a YAML file under `paths` is meant to hold rules. A directory may have others,
+/// such as the workflows of its repository.
+pub fn is_rule_file(name: &str, text: &str, paths: &[PathBuf]) -> bool {
+    const KEYS: [&str; 5] = ["title", "logsource", "detection", "correlation", "filter"];
+    let has_sigma_key = text
+        .lines()
+        .filter_map(|line| line.split_once(':'))
+        .any(|(key, _)| KEYS.contains(&key.trim_matches([' ', '{', '"', '\''])));
+    let is_named = paths.iter().any(|path| path == Path::new(name));
+    (has_sigma_key || is_named) && !is_case_file(name, text)
 }
 
 /// Downloads a zip archive or a single rule file.

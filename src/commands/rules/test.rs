@@ -7,7 +7,8 @@
 
 use super::cases::{self, is_case_file};
 use super::junit;
-use crate::options::FormatArgs;
+use super::source::{is_rule_file, rule_files};
+use crate::options::{FormatArgs, IncompleteArgs};
 use crate::output_file::{Kind, OutputFile};
 use crate::parser_files::ParserArgs;
 use crate::prompt::print_json;
@@ -43,7 +44,8 @@ Examples:
   watchfire rules test my-rules/ --junit results.xml     write results for CI
   watchfire rules test sigma/regression_data --rules sigma/rules
 
-Exit codes: 0 all cases passed, 1 a case failed or could not be run.";
+Exit codes: 0 all cases passed, 1 a case failed or could not be run,
+  5 a rule did not load, or a case was skipped.";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -61,11 +63,15 @@ pub struct Arguments {
     junit: Option<PathBuf>,
     #[command(flatten)]
     format: FormatArgs,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
 struct Suite {
     rules: RuleSet,
     cases: Vec<TestCase>,
+    /// Whether all rules under test were loaded.
+    is_loaded: bool,
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
@@ -92,15 +98,20 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     } else {
         print_results(&outcomes, &untested);
     }
-    Ok(exit::success_if(outcomes.iter().all(|outcome| outcome.failure.is_none())))
+    if outcomes.iter().any(|outcome| outcome.failure.is_some()) {
+        return Ok(exit::FAILED.into());
+    }
+    let has_run_all = outcomes.iter().all(|outcome| outcome.rule.is_some());
+    Ok(arguments.incomplete.exit_code(suite.is_loaded && has_run_all))
 }
 
 impl Suite {
     fn shipped() -> Result<Self> {
         let cases: Result<Vec<_>> =
             built_in::rule_cases().iter().map(|(file, text)| cases::read(file, text)).collect();
+        let cases = cases?.into_iter().flatten().collect();
         let (rules, _) = RuleSet::load_eager(&[]);
-        Ok(Self { rules: rules.with_all_hits(), cases: cases?.into_iter().flatten().collect() })
+        Ok(Self { rules: rules.with_all_hits(), cases, is_loaded: true })
     }
 
     /// Loads the rules and cases at `path`. For a single file, the sibling rules are loaded too,
@@ -121,14 +132,25 @@ impl Suite {
             let adjacent = named.strip_suffix(".yml").unwrap_or(&named).to_owned() + CASES_SUFFIX;
             cases.retain(|(name, _)| is_same_path(name, &named) || is_same_path(name, &adjacent));
         }
-        let more = paths::yaml_files(more)?;
-        rules.extend(more.into_iter().filter(|(name, text)| !is_case_file(name, text)));
+        rules.retain(|(name, text)| is_rule_file(name, text, &[path.to_owned()]));
+        let is_sibling =
+            |file: &str| path.is_file() && !is_same_path(file, &path.to_string_lossy());
+        let siblings: BTreeSet<String> =
+            rules.iter().map(|(name, _)| name.clone()).filter(|name| is_sibling(name)).collect();
+        rules.extend(rule_files(more)?);
 
         let cases: Result<Vec<_>> =
             cases.iter().map(|(name, text)| cases::read(name, text)).collect();
-        let (rules, problems) = RuleSet::load_only(&rules);
+        let cases = cases?.into_iter().flatten().collect();
+
+        let (rules, mut problems) = RuleSet::load_only(&rules);
         paths::report_problems(&problems);
-        Ok(Self { rules: rules.with_all_hits(), cases: cases?.into_iter().flatten().collect() })
+        problems.retain(|problem| !siblings.contains(&problem.file));
+        Ok(Self {
+            rules: rules.with_all_hits(),
+            cases,
+            is_loaded: paths::are_all_loaded(&problems),
+        })
     }
 }
 

@@ -24,7 +24,6 @@ use matcher::{Candidate, Matcher, Matches, is_count_of_all};
 use reader::Reading;
 use rules::EventView;
 use search::{Collector, Gap, Row, Search, StoredRow, TimeRange};
-use standalone::RejectedInput;
 use std::sync::Arc;
 
 struct FileSearch<'a> {
@@ -34,10 +33,10 @@ struct FileSearch<'a> {
     found: Collector,
     /// The logs that could not be read completely.
     missing: Vec<Gap>,
-    /// With `--all`, the matches that are not printed yet. Otherwise `None`, and `found` keeps
-    /// them.
+    /// If all matches are listed, those that are not printed yet. Otherwise `None`, and `found`
+    /// keeps them.
     pending: Option<Vec<StoredRow>>,
-    /// Collects the pending matches, if they must be printed oldest first.
+    /// Collects the pending matches, if they must be printed in the order of time.
     sorter: Option<Sorter>,
 }
 
@@ -111,7 +110,12 @@ impl FileSearch<'_> {
 /// Adds nothing, because the events of files were enriched as they were read.
 const fn keep_context(_: &mut [Event]) {}
 
-pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Printer) -> Result<()> {
+pub(super) fn search(
+    arguments: &Arguments,
+    search: &Search,
+    lists_all: bool,
+    printer: &mut Printer,
+) -> Result<()> {
     let (logs, problems) = paths::require_logs(&arguments.logs, "search")?;
     let logs: Vec<_> = logs.iter().map(|log| log.location.clone()).collect();
     let options = arguments.dates.options_with(arguments.parsers.load(None)?);
@@ -125,8 +129,9 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
     let matcher = Matcher::new(search, &tables, host::clock::wall());
 
     // The limit is 0 if the result is computed by commands such as `count`.
-    let prints_all = arguments.all && search.goal.limit > 0;
-    let sorter = (prints_all && search.goal.is_oldest_first).then(Sorter::new).transpose()?;
+    let prints_all = lists_all && search.goal.limit > 0;
+    let is_in_file_order = arguments.all && !search.goal.is_oldest_first;
+    let sorter = (prints_all && !is_in_file_order).then(Sorter::new);
     let progress = progress_bar(None, "{spinner} {bytes} searched ({elapsed})");
     let mut state = FileSearch {
         search,
@@ -138,15 +143,15 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
         sorter,
     };
 
-    for RejectedInput { name, reason, .. } in problems {
-        state.add_gap(&name, reason);
+    for problem in problems.into_iter().filter(|problem| !problem.is_stray) {
+        state.add_gap(&problem.name, problem.reason);
     }
     Reading::new(&matcher, options, &progress, platform::task::cores())
         .run(&logs, &mut |source, matches| state.collect(source, matches, printer))?;
     progress.finish_and_clear();
 
     if let Some(sorter) = state.sorter.take() {
-        sorter.finish(|rows| state.print(rows, printer))?;
+        sorter.finish(search.goal.is_oldest_first, |rows| state.print(rows, printer))?;
     }
     printer.page(search.respond(state.found, state.missing, &keep_context))
 }

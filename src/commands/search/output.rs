@@ -3,6 +3,7 @@
 //! A page holds a `table` of counts, `rows` with named `columns`, or plain `events`. A gap is a
 //! part of the data that could not be searched.
 
+use super::json::JsonDocument;
 use super::layout::{Layout, MAX_WIDTH};
 use crate::prompt::{Output, print, print_json};
 use anyhow::Result;
@@ -29,24 +30,34 @@ pub enum Format {
 /// Prints the pages of one search.
 pub struct Printer {
     format: Format,
-    /// The totals and gaps so far and, for JSON, the events.
+    /// The totals and gaps so far.
     all: SearchResponse,
     printed: u64,
     /// Whether anything has been printed, in which case later pages omit the header.
     has_header: bool,
     /// The first page of rows decides the widths of all.
     layout: Option<Layout>,
+    document: JsonDocument,
 }
 
 impl Printer {
     pub fn new(format: Format) -> Self {
-        Self { format, all: SearchResponse::default(), printed: 0, has_header: false, layout: None }
+        Self {
+            format,
+            all: SearchResponse::default(),
+            printed: 0,
+            has_header: false,
+            layout: None,
+            document: JsonDocument::new(),
+        }
     }
 
-    /// Prints a page and adds up its totals. JSON is one document, so it is held until `finish`.
+    /// Prints a page and adds up its totals.
     pub fn page(&mut self, mut page: SearchResponse) -> Result<()> {
         self.printed += page.events.len() as u64;
-        if self.format != Format::Json {
+        if self.format == Format::Json {
+            self.document.add(&page)?;
+        } else {
             let text = match self.format {
                 Format::Csv if self.has_header => page.to_csv_rows(),
                 Format::Csv => page.to_csv(),
@@ -55,9 +66,10 @@ impl Printer {
             };
             print(&text)?;
             self.has_header |= !text.is_empty();
-            page.events.clear();
-            page.rows.clear();
         }
+
+        page.events.clear();
+        page.rows.clear();
         self.all.append(page);
         Ok(())
     }
@@ -79,7 +91,9 @@ impl Printer {
         page.events.iter().map(line).collect()
     }
 
-    pub fn finish(self, query: &Query) -> Result<()> {
+    /// Prints the totals and gaps. Returns whether the result is complete, given that the user
+    /// `wanted` at most this many events.
+    pub fn finish(self, query: &Query, wanted: usize) -> Result<bool> {
         let SearchResponse { matched, searched, approximate, missing, hints, .. } = &self.all;
         let mut total =
             format!("{} of {} matched", number(*matched), plural(*searched, "record", "records"));
@@ -90,7 +104,7 @@ impl Printer {
             }
         }
         match self.format {
-            Format::Json => print_json(&json!(self.all))?,
+            Format::Json => self.document.finish(&self.all)?,
             _ => eprintln!("{total}"),
         }
 
@@ -101,7 +115,14 @@ impl Printer {
             eprintln!("watchfire: {}", visible(hint));
         }
         print_gaps(missing);
-        Ok(())
+
+        let is_short = self.printed < wanted as u64;
+        if is_short && self.all.next.is_some() {
+            let printed = plural(self.printed, "event", "events");
+            eprintln!("watchfire: the output ends after {printed}; use --all for the rest");
+        }
+        let is_cut = is_short && (self.all.next.is_some() || self.all.truncated);
+        Ok(missing.is_empty() && !approximate && !is_cut)
     }
 }
 

@@ -1,14 +1,16 @@
-//! Sorts any number of matches by time. The rows wait in a temporary file.
+//! Sorts any number of matches by time. The rows wait in a temporary file if they are many.
 
 use anyhow::{Context as _, Result};
 use domain::{Timestamp, codec};
 use search::StoredRow;
-use std::fs::File;
 use std::io::{BufWriter, Read as _, Seek as _, SeekFrom, Write as _};
+use tempfile::SpooledTempFile;
 
 /// The format version with which `codec` tags each row.
 const FORMAT: u8 = 1;
 const ROWS_PER_BATCH: usize = 1_000;
+/// The size up to which the rows stay in memory, so that most searches need no writable disk.
+const MEMORY_BYTES: usize = 16 << 20;
 const WRITE_ERROR: &str =
     "cannot write the temporary file for sorting; set TMPDIR to a larger disk";
 
@@ -22,14 +24,13 @@ struct Location {
 }
 
 pub(super) struct Sorter {
-    file: BufWriter<File>,
+    file: BufWriter<SpooledTempFile>,
     locations: Vec<Location>,
 }
 
 impl Sorter {
-    pub fn new() -> Result<Self> {
-        let file = tempfile::tempfile().context(WRITE_ERROR)?;
-        Ok(Self { file: BufWriter::new(file), locations: Vec::new() })
+    pub fn new() -> Self {
+        Self { file: BufWriter::new(SpooledTempFile::new(MEMORY_BYTES)), locations: Vec::new() }
     }
 
     pub fn add(&mut self, row: &StoredRow) -> Result<()> {
@@ -39,8 +40,12 @@ impl Sorter {
         self.file.write_all(&bytes).context(WRITE_ERROR)
     }
 
-    /// Passes all rows to `emit` in batches, oldest first.
-    pub fn finish(mut self, mut emit: impl FnMut(Vec<StoredRow>) -> Result<()>) -> Result<()> {
+    /// Passes all rows to `emit` in batches.
+    pub fn finish(
+        mut self,
+        is_oldest_first: bool,
+        mut emit: impl FnMut(Vec<StoredRow>) -> Result<()>,
+    ) -> Result<()> {
         let mut file = self.file.into_inner().context(WRITE_ERROR)?;
         let mut read = |location: &Location| -> Result<StoredRow> {
             let mut bytes = vec![0; location.length];
@@ -50,6 +55,9 @@ impl Sorter {
         };
 
         self.locations.sort_unstable();
+        if !is_oldest_first {
+            self.locations.reverse();
+        }
         for batch in self.locations.chunks(ROWS_PER_BATCH) {
             emit(batch.iter().map(&mut read).collect::<Result<_>>()?)?;
         }

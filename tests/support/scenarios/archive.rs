@@ -1,7 +1,8 @@
 //! Nodes with an archive, and searches over it.
 
+use crate::os::Output;
 use crate::support::cluster::Cluster;
-use crate::support::command::{json, output};
+use crate::support::command::{output, run};
 use crate::support::logs::{failure, sshd};
 use crate::support::nodes::Layout;
 use crate::support::wait::settle_all;
@@ -21,15 +22,29 @@ pub fn files(dir: &Path, node: &str, extension: &str) -> Vec<PathBuf> {
     paths.filter(|path| path.extension().is_some_and(|it| it == extension)).collect()
 }
 
-pub fn search(dir: &Path, query: &str, more: &[&str]) -> Value {
-    json(dir, &[&["search", query, "--output", "json"], more].concat())
+/// Runs a search with JSON output, for 100 events unless it has its own limit.
+fn run_search(dir: &Path, query: &str, more: &[&str]) -> Output {
+    let has_limit =
+        query.contains("| head") || more.iter().any(|argument| argument.starts_with("--limit"));
+    let limit: &[&str] = if has_limit { &[] } else { &["--limit=100"] };
+    run(dir, &[&["search", query, "--output", "json"], limit, more].concat())
 }
 
-/// Checks that the archive has this many records once the cluster has settled.
+/// Returns the result of a search, whose exit code must tell whether it has gaps.
+pub fn search(dir: &Path, query: &str, more: &[&str]) -> Value {
+    let output = run_search(dir, query, more);
+    let found: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let has_gaps = found["missing"].as_array().is_some_and(|gaps| !gaps.is_empty());
+    assert_eq!(output.status.code(), Some(if has_gaps { 5 } else { 0 }), "{query}: {output:?}");
+    found
+}
+
+/// Checks that the archive has this many records once the cluster has settled. It may have lost
+/// others.
 #[track_caller]
 pub fn assert_records(dir: &Path, count: u64) {
     settle_all(dir);
-    assert_eq!(output(dir, &["search", "* | count"]), format!("{count}\n"));
+    assert_eq!(output(dir, &["search", "* | count", "--allow-incomplete"]), format!("{count}\n"));
 }
 
 pub fn send_attack(cluster: &Cluster) {
@@ -44,10 +59,7 @@ pub fn send_attack(cluster: &Cluster) {
 /// Returns the result of a search once it lacks nothing.
 pub fn complete_search(dir: &Path, query: &str, more: &[&str]) -> Value {
     until("every node answers the search", || {
-        let output = crate::support::command::run(
-            dir,
-            &[&["search", query, "--output", "json"], more].concat(),
-        );
+        let output = run_search(dir, query, more);
         let found: Value = serde_json::from_slice(&output.stdout).ok()?;
         found["missing"].as_array()?.is_empty().then_some(found)
     })

@@ -85,7 +85,8 @@ impl SourceReport {
 
     /// Returns whether the source, or some of its records, could not be read.
     pub const fn has_unread(&self) -> bool {
-        self.is_incomplete || self.counts.quarantined > 0
+        let is_skipped = self.counts.read == 0 && !self.problems.is_empty();
+        self.is_incomplete || is_skipped || self.counts.quarantined > 0
     }
 
     /// Returns whether at least one record was analyzed, or the source contains only headers.

@@ -45,6 +45,7 @@ enum ReadOutcome {
         whole: bool,
         warning: Option<String>,
         broken: bool,
+        has_lost_records: bool,
     },
 }
 
@@ -58,12 +59,13 @@ impl Reader {
                     let problems = source.problems();
                     let warning = (!problems.is_empty()).then(|| problems.join("; "));
                     let whole = compressed || !is_growing(location);
-                    ReadOutcome::End { whole, warning, broken: false }
+                    let has_lost_records = source.has_lost_records();
+                    ReadOutcome::End { whole, warning, broken: false, has_lost_records }
                 }
                 Ok(_) => ReadOutcome::Bytes(bytes),
                 Err(error) => {
                     let warning = Some(error.to_string());
-                    ReadOutcome::End { whole: false, warning, broken: true }
+                    ReadOutcome::End { whole: false, warning, broken: true, has_lost_records: true }
                 }
             },
             Self::Follow(follower, _) => match follower.poll(&mut bytes) {
@@ -71,7 +73,8 @@ impl Reader {
                 Ok(Step::Idle) => ReadOutcome::Idle(None),
                 Ok(Step::Waiting(warning)) => ReadOutcome::Idle(Some(warning)),
                 Ok(Step::NextSegment { gap }) => {
-                    ReadOutcome::End { whole: true, warning: gap, broken: false }
+                    let has_lost_records = gap.is_some();
+                    ReadOutcome::End { whole: true, warning: gap, broken: false, has_lost_records }
                 }
                 Err(error) => ReadOutcome::Idle(Some(error.to_string())),
             },
@@ -325,7 +328,8 @@ impl Feed {
                     self.idle_until = ctx.now() + POLL_INTERVAL;
                     return Ok(());
                 }
-                ReadOutcome::End { whole, warning, broken } => {
+                ReadOutcome::End { whole, warning, broken, has_lost_records } => {
+                    self.outcome.has_lost_records |= has_lost_records;
                     if broken {
                         self.outcome.error.clone_from(&warning);
                     }

@@ -128,6 +128,8 @@ pub struct ShipOutcome {
     /// Events that the sender had to parse too.
     pub parsed_locally: u64,
     pub kinds: UntypedCounts,
+    /// Whether damaged parts of the log were skipped.
+    pub has_lost_records: bool,
     pub error: Option<String>,
 }
 

@@ -115,6 +115,11 @@ pub fn read(path: &Path, emit: &mut dyn FnMut(Indicator)) -> Result<ImportReport
     Ok(report)
 }
 
+/// Returns whether [`read`] had to skip a damaged part of a file.
+pub fn is_damaged(report: &ImportReport) -> bool {
+    report.skipped.contains_key(DAMAGED)
+}
+
 /// Returns the text of a file, and a description of each part that was skipped.
 fn read_text(location: &InputLocation) -> Result<(Vec<u8>, Vec<String>), Error> {
     let name = location.to_string();

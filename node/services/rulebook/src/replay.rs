@@ -61,19 +61,19 @@ impl<'r> RuleReplay<'r> {
         self.evaluate(false, on_event);
     }
 
-    /// Processes a whole log, decompressing it if necessary.
+    /// Processes a whole log, decompressing it if necessary. Returns the damage that cost records.
     pub fn read(
         &mut self,
         input: &InputLocation,
         on_event: EventCallback<'_>,
-    ) -> Result<(), ReadError> {
+    ) -> Result<Vec<String>, ReadError> {
         let mut source = ByteSource::open(input)?;
         let mut chunk = Vec::new();
         while source.read_chunk(&mut chunk)? > 0 {
             self.push(&chunk, on_event);
             chunk.clear();
         }
-        Ok(())
+        Ok(if source.has_lost_records() { source.problems() } else { Vec::new() })
     }
 
     /// Processes any buffered input and returns the records that could not be parsed.

@@ -109,7 +109,7 @@ fn replay_records(rules: &RuleSet, case: &TestCase) -> Result<(usize, Vec<RuleHi
 
     match &case.records {
         CaseRecords::Text(text) => replay.push(text.as_bytes(), on_event),
-        CaseRecords::File(path) => replay.read(&InputLocation::File(path.clone()), on_event)?,
+        CaseRecords::File(path) => _ = replay.read(&InputLocation::File(path.clone()), on_event)?,
     }
 
     let Quarantine { records, .. } = replay.finish(on_event);

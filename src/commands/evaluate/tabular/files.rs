@@ -19,13 +19,15 @@ pub struct TableFile {
     bytes: Vec<u8>,
     pub sheet: Sheet,
     pub is_flow_log: bool,
+    /// Whether the file was read in full.
+    pub is_complete: bool,
 }
 
 /// Reads a table that has the column `label`. Columns that match a name in `known` take that
 /// spelling, however the file spells them.
 pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
     let file_name = || path.display().to_string();
-    let bytes = read_bytes(path)?;
+    let (bytes, is_complete) = read_bytes(path)?;
     let (mut table, start) = table::Table::find(&bytes, &[label]).with_context(file_name)?;
     let mut names: Vec<String> = table.names().iter().map(ToString::to_string).collect();
     for name in known.iter().map(String::as_str).chain([label]) {
@@ -88,18 +90,19 @@ pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
         );
     }
     let is_flow_log = FLOW_COLUMNS.iter().all(|name| table.column(name).is_some());
-    Ok(TableFile { bytes, sheet, is_flow_log })
+    Ok(TableFile { bytes, sheet, is_flow_log, is_complete })
 }
 
 /// Reads a file's decoded content, and prints any problems with it.
-fn read_bytes(path: &Path) -> Result<Vec<u8>> {
+/// Returns the text of a file, and whether all of it could be read.
+fn read_bytes(path: &Path) -> Result<(Vec<u8>, bool)> {
     let mut bytes = Vec::new();
     let mut source = ByteSource::open(&InputLocation::File(path.to_owned()))?;
     source.read_to_end(&mut bytes)?;
     for problem in source.problems() {
         eprintln!("watchfire: {}: {problem}", path.display());
     }
-    Ok(bytes)
+    Ok((bytes, !source.has_lost_records()))
 }
 
 /// Normalizes a cell for training: missing values become empty, and decimal commas become points.

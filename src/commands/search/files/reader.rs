@@ -63,8 +63,7 @@ impl<'a> Reading<'a> {
         Self { matcher, options, progress, cores, current: 0.into(), has_ended: false.into() }
     }
 
-    /// Passes all matches to `collect`, with the name of their log. Stops at its first error, or at
-    /// a log that cannot be opened.
+    /// Passes all matches to `collect`, with the name of their log. Stops at its first error.
     pub fn run(
         &self,
         logs: &[InputLocation],
@@ -164,9 +163,15 @@ impl<'a, 'd> LogReader<'a, 'd> {
         }
     }
 
-    /// Searches the log. An error after opening it is delivered as a problem.
+    /// Searches the log. A failure to read it is delivered as a problem.
     fn read(mut self, log: &InputLocation) -> Result<()> {
-        let mut source = ByteSource::open(log)?;
+        let mut source = match ByteSource::open(log) {
+            Ok(source) => source,
+            Err(error) => {
+                let problems = vec![pipeline::inputs::reason(&log.to_string(), &error.into())];
+                return (self.deliver)(Matches { problems, ..Matches::default() });
+            }
+        };
         let failure = loop {
             ensure!(!self.shared.has_ended.load(Ordering::Relaxed), "the search has ended");
             let mut chunk = Vec::new();
@@ -182,7 +187,10 @@ impl<'a, 'd> LogReader<'a, 'd> {
         self.drain_decoder()?;
         self.deliver_until(0)?;
 
-        self.undelivered.problems.extend(failure.into_iter().chain(source.problems()));
+        self.undelivered.problems.extend(failure);
+        if source.has_lost_records() {
+            self.undelivered.problems.extend(source.problems());
+        }
         (self.deliver)(self.undelivered)
     }
 
