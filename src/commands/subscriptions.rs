@@ -22,9 +22,10 @@ use subscriptions::message::SubscriptionView;
 use vault::signing::PublicKey;
 
 const AFTER_HELP: &str = "\
-One node downloads each subscription at its interval. A download that fails, or is empty, too large
-or invalid, leaves the last good version in use and raises a warning. A URL, header or password that
-starts with @ is read from a file, and is never shown again. See docs/guides/subscriptions.md.
+One node downloads each subscription at its interval. A download that fails, is invalid or lacks
+most of the last good version leaves that version in use, and raises a warning. A URL, header or
+password that starts with @ is read from a file, and is never shown again. See
+docs/guides/subscriptions.md.
 
 Examples:
   watchfire subscriptions add indicators feed https://example.com/blocklist.csv
@@ -43,7 +44,13 @@ pub enum SubscriptionsCommand {
     /// List the subscriptions with their content and problems
     List(ClusterArgs),
     /// Download a subscription now
-    Refresh(NameArgs),
+    Refresh {
+        #[command(flatten)]
+        subscription: NameArgs,
+        /// Accept this download even if it lacks most of the current version
+        #[arg(long)]
+        force: bool,
+    },
     /// Remove a subscription and its secrets, but not its content
     Remove(NameArgs),
 }
@@ -124,9 +131,13 @@ pub async fn run(command: &SubscriptionsCommand) -> Result<()> {
                 all => all.iter().map(describe).collect::<Vec<_>>().join("\n"),
             })
         }
-        SubscriptionsCommand::Refresh(NameArgs { name, common }) => {
+        SubscriptionsCommand::Refresh { subscription: NameArgs { name, common }, force } => {
             let cluster = common.open()?;
-            cluster.refresh_subscription(name).await?;
+            if *force {
+                cluster.force_subscription_refresh(name).await?;
+            } else {
+                cluster.refresh_subscription(name).await?;
+            }
             report_refresh(&cluster, name, common).await
         }
         SubscriptionsCommand::Remove(NameArgs { name, common }) => {

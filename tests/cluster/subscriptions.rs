@@ -25,6 +25,9 @@ detection: {selection: {user: robot}, condition: selection}
 level: high
 ";
 
+/// An error message that is also a valid list with one indicator.
+const ERROR_TEXT: &str = "error,Invalid key,see,https://feeds.example.com/faq\n";
+
 /// A web server with files that a test can replace.
 #[derive(Clone)]
 struct Publisher {
@@ -149,6 +152,8 @@ fn bad_download_keeps_the_last_good_list_and_warns() {
         ("200 OK", Vec::new(), "empty"),
         ("200 OK", b"# nothing today\n".to_vec(), "no usable indicators"),
         ("200 OK", page, "web page"),
+        ("200 OK", b"<!-- blocked -->\n<html>\nwww.example.net\n".to_vec(), "web page"),
+        ("200 OK", ERROR_TEXT.into(), "lacks most of the current version (2 indicators)"),
         ("200 OK", truncated, "127.0.0.1"),
         ("200 OK", gzip(&[b'\n'; 1 << 20]).repeat(257), "larger than"),
         ("302 Found\r\nLocation: feed.txt", Vec::new(), "too many redirects"),
@@ -172,6 +177,53 @@ fn bad_download_keeps_the_last_good_list_and_warns() {
     assert!(error.contains("subscriptions refresh feed"), "{error}");
     cluster.run("subscriptions remove feed");
     assert!(cluster.run("indicators list").contains("feed"));
+}
+
+#[test]
+fn much_smaller_download_is_refused_until_it_is_forced() {
+    let cluster = single_node();
+    let publisher = Publisher::start();
+    let lines = |count, line: fn(u32) -> String| (1..=count).map(line).collect::<String>();
+    let list = |count| lines(count, |number| format!("45.33.0.{number}\n"));
+    let rules =
+        |count| lines(count, |number| RULE.replace("VERSION", &number.to_string()) + "---\n");
+    let table =
+        |count| "host,owner\n".to_owned() + &lines(count, |number| format!("ws{number},ann\n"));
+    let kinds: [(&str, &dyn Fn(u32) -> String, &str); 3] = [
+        ("indicators", &list, "indicators"),
+        ("rules", &rules, "rules"),
+        ("context", &table, "rows"),
+    ];
+
+    for (kind, content, unit) in kinds {
+        let path = format!("/{kind}");
+        let url = publisher.publish(&path, content(80));
+        cluster.run(&format!("subscriptions add {kind} {kind} {url} --internal --every 5m"));
+        publisher.publish(&path, content(40));
+        cluster.run(&format!("subscriptions refresh {kind}"));
+
+        publisher.publish(&path, content(19));
+        let error = refusal(&cluster, kind);
+        let advice = format!("subscriptions refresh {kind} --force");
+        assert!(
+            error.contains(&format!("version (40 {unit}")) && error.contains(&advice),
+            "{error}"
+        );
+        until("a node warns", || warnings(cluster.dir()).contains(&advice).then_some(()));
+
+        assert!(cluster.run(&advice).contains(&format!("19 {unit}")));
+        // The permission does not outlast that download.
+        publisher.publish(&path, content(2));
+    }
+
+    sleep(Duration::from_mins(6));
+    let listed = cluster.run("subscriptions list");
+    assert!(listed.contains("(2 indicators) lacks most of the current version (19"), "{listed}");
+    assert!(cluster.run("audit").contains("accept a smaller download"));
+
+    let city = database(&[(BERLIN, json!({ "country": { "iso_code": "DE" } }))]);
+    publisher.publish("/context", city);
+    assert!(refusal(&cluster, "context").contains("(a GeoIP database of"));
 }
 
 #[test]

@@ -39,6 +39,11 @@ impl ClusterClient {
         self.call_subscriptions(&SubscriptionRequest::Refresh(name.to_owned())).await.map(drop)
     }
 
+    /// Like [`Self::refresh_subscription`], and accepts that download even if it is much smaller.
+    pub async fn force_subscription_refresh(&self, name: &str) -> Result<(), Error> {
+        self.call_subscriptions(&SubscriptionRequest::ForceRefresh(name.to_owned())).await.map(drop)
+    }
+
     /// Returns a subscription once its pending refresh has finished, or after six minutes.
     pub async fn wait_for_subscription(&self, name: &str) -> Result<SubscriptionView, Error> {
         let deadline = instant() + MAX_WAIT;

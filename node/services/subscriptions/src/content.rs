@@ -3,6 +3,7 @@
 use crate::adapters::download::download;
 use crate::config::{ContentKind, SubscriptionConfig, parse_signer};
 use crate::error::RefreshError;
+use crate::extent::Extent;
 use domain::Timestamp;
 use enrichment::{Table, TableSummary};
 use flate2::read::MultiGzDecoder;
@@ -11,7 +12,7 @@ use indicators::IndicatorValue;
 use packs::archive::{PLAYBOOKS_DIR, Pack};
 use packs::index::{self, Index};
 use packs::installed::{Content, Installed, Origin};
-use pipeline::adapters::documents::{DocumentStore, PACKS, RULES};
+use pipeline::adapters::documents::{DocumentStore, MAX_BYTES, PACKS, RULES};
 use pipeline::adapters::indicators::IndicatorList;
 use pipeline::adapters::parsers::{PARSERS, ParserStore};
 use pipeline::adapters::{context, indicators as lists};
@@ -89,6 +90,8 @@ pub struct Refresh {
     pub limit: u64,
     /// The time that marks new indicators.
     pub now: Timestamp,
+    /// Whether an operator accepts a download that lacks most of the current version.
+    pub is_forced: bool,
 }
 
 impl Refresh {
@@ -110,6 +113,18 @@ impl Refresh {
         download(&self.config.spec, url, limit.min(self.limit))
     }
 
+    /// Refuses a download that lacks most of the current version, unless it is forced.
+    fn refuse_shrunk(&self, found: Extent, current: Extent) -> Result<()> {
+        if self.is_forced {
+            return Ok(());
+        }
+        Err(RefreshError::Shrunk {
+            name: self.config.name.clone(),
+            found: found.to_string(),
+            current: current.to_string(),
+        })
+    }
+
     fn indicators(&self) -> Result<Update> {
         let name = &self.config.name;
         let bytes = self.download(self.url(), self.limit)?;
@@ -123,6 +138,17 @@ impl Refresh {
             .flat_map(|old| &old.indicators)
             .map(|indicator| (&indicator.value, indicator.metadata.added))
             .collect();
+
+        let found = Extent::Indicators(list.indicators.len() as u64);
+        if let Some(old) = &old {
+            let current = Extent::Indicators(old.indicators.len() as u64);
+            // The size of a short list says little, but an error message shares nothing with it.
+            let is_unrelated = !list.indicators.iter().any(|new| known.contains_key(&new.value));
+            if found.is_far_below(current) || (found.is_few_indicators() && is_unrelated) {
+                self.refuse_shrunk(found, current)?;
+            }
+        }
+
         for indicator in &mut list.indicators {
             indicator.metadata.added =
                 known.get(&indicator.value).copied().unwrap_or(Some(self.now));
@@ -135,7 +161,7 @@ impl Refresh {
         let mut text = Vec::new();
         list.encode(&mut text)?;
         Ok(Update {
-            summary: plural(list.indicators.len() as u64, "indicator", "indicators"),
+            summary: found.to_string(),
             changes: Vec::from_iter(self.documents.change(&document, text)?),
             latest_addition: list.indicators.iter().filter_map(|own| own.metadata.added).max(),
             playbooks: Vec::new(),
@@ -160,7 +186,8 @@ impl Refresh {
             let reason = problems.into_iter().next().map(|problem| problem.reason);
             return Err(RefreshError::NoUsableRules(reason.unwrap_or_default()));
         }
-        let mut summary = plural(usable as u64, "rule", "rules");
+        let found = Extent::Rules(usable as u64);
+        let mut summary = found.to_string();
         if let unusable @ 1.. = problems.iter().filter(|problem| !problem.loaded).count() {
             summary += &format!(", and {unusable} that cannot be used");
         }
@@ -171,7 +198,13 @@ impl Refresh {
         {
             summary += &format!("; kept the last working version of {kept}");
         }
-        store.sources.insert(name.clone(), source);
+        if let Some(old) = store.sources.insert(name.clone(), source) {
+            let (old_set, _) = RuleSet::load_only(&old.texts(name).collect::<Vec<_>>());
+            let current = Extent::Rules(old_set.rules().count() as u64);
+            if found.is_far_below(current) {
+                self.refuse_shrunk(found, current)?;
+            }
+        }
         let changes = Vec::from_iter(self.documents.change(RULES, store.into_json())?);
         Ok(Update { summary, changes, ..Update::default() })
     }
@@ -235,8 +268,25 @@ impl Refresh {
             TableSummary::Assets { rows: 0, .. } => return Err(RefreshError::EmptyTable),
             TableSummary::Assets { rows, .. } => plural(*rows, "row", "rows"),
         };
-        let change = self.documents.change(&context::document_name(&self.config.name), bytes)?;
+
+        let document = context::document_name(&self.config.name);
+        let found = Extent::of_table(&table.summary, bytes.len());
+        if let Some(current) = self.table_extent(&document)?
+            && found.is_far_below(current)
+        {
+            self.refuse_shrunk(found, current)?;
+        }
+
+        let change = self.documents.change(&document, bytes)?;
         Ok(Update { summary, changes: Vec::from_iter(change), ..Update::default() })
+    }
+
+    /// Returns the extent of the current table, or `None` if there is none that nodes can use.
+    fn table_extent(&self, document: &str) -> Result<Option<Extent>> {
+        let Some(stored) = self.documents.text(document)? else { return Ok(None) };
+        let bytes = unpack_table(stored, MAX_BYTES)?;
+        let size = bytes.len();
+        Ok(Table::parse(bytes).ok().map(|table| Extent::of_table(&table.summary, size)))
     }
 }
 

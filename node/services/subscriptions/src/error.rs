@@ -51,6 +51,12 @@ pub enum RefreshError {
     EmptyTable,
     #[error("none of the rules can be used: {0}")]
     NoUsableRules(String),
+    #[error(
+        "the download ({found}) lacks most of the current version ({current}), so it may be \
+         incomplete or an error message; to accept it, run `watchfire subscriptions refresh \
+         {name} --force`"
+    )]
+    Shrunk { name: String, found: String, current: String },
     #[error("the file contains the pack {0}; give the subscription that name")]
     OtherPack(String),
     #[error(transparent)]

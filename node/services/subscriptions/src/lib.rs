@@ -2,7 +2,8 @@
 //!
 //! A *subscription* names a URL and the kind of content there. Its settings are a private document
 //! of the cluster. One node *refreshes* it at intervals: it downloads and validates the content,
-//! and distributes it as an operator would. Anything invalid leaves the last good version in place.
+//! and distributes it as an operator would. Anything invalid or much smaller leaves the last good
+//! version in place.
 //!
 //! After a refresh has added indicators, a *look-back* searches the archive for them.
 //!
@@ -12,6 +13,7 @@ mod adapters;
 pub mod config;
 mod content;
 mod error;
+mod extent;
 pub mod message;
 mod progress;
 mod service;

@@ -12,6 +12,8 @@ pub enum SubscriptionRequest {
     List,
     /// Makes the named subscription due.
     Refresh(String),
+    /// Like `Refresh`, and accepts that download even if it lacks most of the current version.
+    ForceRefresh(String),
 }
 
 /// The response to a [`SubscriptionRequest`].

@@ -70,9 +70,31 @@ impl Progress {
         registers.write(&register(name, "progress"), self, LIFETIME, WaitFor::Majority).await
     }
 
-    pub async fn request_refresh(registers: &Registers, name: &str) -> Result<(), Error> {
+    pub async fn request_refresh(
+        registers: &Registers,
+        name: &str,
+        is_forced: bool,
+    ) -> Result<(), Error> {
         let now = host::clock::wall();
+        // This comes first, because the request may be served at once.
+        if is_forced {
+            registers.write(&register(name, "forced"), &now, LIFETIME, WaitFor::Majority).await?;
+        }
         registers.write(&register(name, "request"), &now, LIFETIME, WaitFor::Majority).await
+    }
+
+    /// Returns whether `trigger` has a forced request for which no attempt has been made.
+    pub async fn is_forced(
+        &self,
+        registers: &Registers,
+        name: &str,
+        trigger: &Trigger,
+    ) -> Result<bool, Error> {
+        if trigger.request == self.trigger.request {
+            return Ok(false);
+        }
+        let forced: Option<Timestamp> = registers.read(&register(name, "forced")).await?.pop();
+        Ok(forced.is_some() && forced == trigger.request)
     }
 
     pub fn next_refresh(&self, spec: &SubscriptionSpec) -> Timestamp {

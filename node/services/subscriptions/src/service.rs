@@ -127,10 +127,12 @@ impl Subscriptions {
         &self,
         request: SubscriptionRequest,
     ) -> Result<SubscriptionList, gateway::Error> {
-        if let SubscriptionRequest::Refresh(name) = request
+        let is_forced = matches!(request, SubscriptionRequest::ForceRefresh(_));
+        if let SubscriptionRequest::Refresh(name) | SubscriptionRequest::ForceRefresh(name) =
+            request
             && committed(&self.deps.log).iter().any(|(known, _)| *known == name)
         {
-            Progress::request_refresh(&*self.deps.gateway.registers()?, &name).await?;
+            Progress::request_refresh(&*self.deps.gateway.registers()?, &name, is_forced).await?;
         }
         Ok(SubscriptionList { subscriptions: self.list().await? })
     }
@@ -150,12 +152,15 @@ impl rpc::Service for Subscriptions {
     fn permission(request: &SubscriptionRequest) -> Permission {
         match request {
             SubscriptionRequest::List => Permission::Read,
-            SubscriptionRequest::Refresh(_) => Permission::Write(Resource::Playbooks),
+            SubscriptionRequest::Refresh(_) | SubscriptionRequest::ForceRefresh(_) => {
+                Permission::Write(Resource::Playbooks)
+            }
         }
     }
 
-    fn audit(_: &SubscriptionRequest) -> Option<String> {
-        None
+    fn audit(request: &SubscriptionRequest) -> Option<String> {
+        let SubscriptionRequest::ForceRefresh(name) = request else { return None };
+        Some(format!("ForceRefresh accept a smaller download for subscription {name}"))
     }
 
     fn handle(

@@ -16,6 +16,10 @@ const TIMEOUT: Duration = Duration::from_secs(300);
 /// Release downloads use one or two.
 const MAX_REDIRECTS: usize = 5;
 
+/// The tags that identify a web page or an error in XML, and the part that is searched for them.
+const PAGE_TAGS: [&str; 5] = ["<!doctype html", "<html", "<head", "<body", "<?xml"];
+const PAGE_START_BYTES: usize = 16 << 10;
+
 /// Downloads at most `limit` bytes. It blocks.
 ///
 /// Redirects are followed here, so that each address is checked and no other server receives the
@@ -80,10 +84,10 @@ fn read_body(response: &mut Response<Body>, limit: u64) -> Result<Vec<u8>, Strin
     }
 }
 
-/// Recognizes the page of an error or a logon, whose links would be read as indicators.
+/// Recognizes the page of an error or a logon, whose links would be read as indicators. Comments
+/// and declarations may precede its first tag.
 fn is_web_page(text: &[u8]) -> bool {
-    let has_prefix = |prefix: &str| {
-        text.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix.as_bytes()))
-    };
-    has_prefix("<!doctype html") || has_prefix("<html")
+    let start = String::from_utf8_lossy(&text[..text.len().min(PAGE_START_BYTES)]).to_lowercase();
+    let start = start.trim_start_matches('\u{feff}').trim_start();
+    start.starts_with('<') && PAGE_TAGS.iter().any(|tag| start.contains(tag))
 }

@@ -68,7 +68,8 @@ impl Refresher {
         let (mut progress, trigger) = Progress::load(&registers, &config.name, hash).await?;
 
         if progress.trigger != trigger || wall() >= progress.next_refresh(&config.spec) {
-            let result = self.refresh(config).await;
+            let is_forced = progress.is_forced(&registers, &config.name, &trigger).await?;
+            let result = self.refresh(config, is_forced).await;
             progress.trigger = trigger;
             record_refresh(&mut progress, result);
         } else if let ContentKind::Indicators { look_back_days: days @ 1.. } = config.spec.kind
@@ -81,7 +82,11 @@ impl Refresher {
         Ok(progress.save(&registers, &config.name).await?)
     }
 
-    async fn refresh(&self, config: &SubscriptionConfig) -> Result<Update, RefreshError> {
+    async fn refresh(
+        &self,
+        config: &SubscriptionConfig,
+        is_forced: bool,
+    ) -> Result<Update, RefreshError> {
         let deps = &self.0.deps;
         // A provider can withdraw the permission at any time.
         config.spec.check_host_access(deps.log.has_host_access())?;
@@ -91,6 +96,7 @@ impl Refresher {
             documents: self.0.documents().ok_or(RefreshError::Interrupted)?,
             limit: deps.log.tenant().map_or(MAX_BYTES, |_| MAX_TENANT_BYTES),
             now: wall(),
+            is_forced,
         };
         let update = platform::task::spawn_detached(move || refresh.run()).await;
         let mut update = update.map_err(|_| RefreshError::Interrupted)??;
