@@ -24,10 +24,11 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 const AFTER_HELP: &str = "\
 Each node has a master key, by default in NAME.vault-key beside its TLS key. Without that key, its
-data and backups cannot be read, so store a copy elsewhere. New clusters always encrypt secrets.
+data and backups cannot be read, so store a copy elsewhere. Databases and secrets are always
+encrypted.
 
 Examples:
-  watchfire vault enable                        encrypt everything, while the cluster runs
+  watchfire vault enable                        also encrypt the archive and the audit file
   watchfire vault status
   watchfire vault rotate                        replace all data keys
   watchfire vault keygen --add eu-1.vault-key   add a master key, which `rotate` then applies
@@ -39,7 +40,7 @@ Exit codes: 0 all nodes are done, 1 a node failed, is unreachable or is still mi
 pub enum VaultCommand {
     /// Encrypt all existing and future data on all nodes; this cannot be undone
     Enable {
-        /// Encrypt only credentials and private keys, as new clusters do
+        /// Encrypt only databases and secrets, as nodes do by default
         #[arg(long)]
         secrets_only: bool,
         #[command(flatten)]
@@ -88,11 +89,7 @@ pub async fn run(command: &VaultCommand) -> Result<ExitCode> {
         VaultCommand::Rotate(change) => {
             let cluster = change.common.open()?;
             let generation = cluster.rotate_vault().await?;
-            // The generation is the Unix time of a node's last rotation. A node without keys has
-            // nothing to rotate.
-            let has_begun =
-                |status: &VaultStatus| status.generation >= generation || status.keys.is_empty();
-            return wait(&cluster, change, has_begun).await;
+            return wait(&cluster, change, |status| status.generation >= generation).await;
         }
         VaultCommand::Status(common) => {
             return report(common, &common.open()?.vault_status().await?);
@@ -204,7 +201,7 @@ fn report(common: &ClusterArgs, nodes: &NodeResults<VaultStatus>) -> Result<Exit
 fn describe(status: &VaultStatus) -> String {
     let sealed = match status.scope {
         Scope::Nothing => "nothing is encrypted",
-        Scope::Secrets => "secrets are encrypted",
+        Scope::Secrets => "databases and secrets are encrypted",
         Scope::All => "all data is encrypted",
     };
     let mut text = match &status.error {

@@ -79,6 +79,7 @@ mod restores;
 mod rule_pages;
 mod search;
 mod second_factor;
+mod secrets;
 mod selection;
 mod send;
 mod settling;

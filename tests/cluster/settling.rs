@@ -4,6 +4,7 @@ use crate::noise::{break_in, guesses, send};
 use crate::os::thread::sleep;
 use crate::support::cluster::Cluster;
 use crate::support::command::run;
+use crate::support::files::{decrypt, master_keys};
 use crate::support::nodes::NodeProcesses;
 use crate::support::queries::{all_status, items};
 use crate::support::scenarios::ingest::Site;
@@ -156,7 +157,8 @@ fn replaced_node_gets_settled_incidents() {
 }
 
 fn file_contains(path: &Path, text: &str) -> bool {
-    std::fs::read(path).unwrap().windows(text.len()).any(|window| window == text.as_bytes())
+    let keys = master_keys(path.parent().unwrap());
+    decrypt(path, &keys).windows(text.len()).any(|window| window == text.as_bytes())
 }
 
 #[test]

@@ -103,7 +103,7 @@ def migration_step(directory):
     return steps
 
 
-def migrate_with_kills(cluster, *command):
+def migrate_with_kills(cluster, least_kills, *command):
     """Kills us-1 whenever its migration takes a step that it has not been killed at before."""
     directory, killed_at = data(cluster, "us-1"), []
     state = lambda: json.loads((directory / "vault.json").read_text())
@@ -127,7 +127,7 @@ def migrate_with_kills(cluster, *command):
             time.sleep(0.001)
         cluster.kill("us-1")
     print("killed at", killed_at)
-    assert len(killed_at) >= 6, killed_at
+    assert len(killed_at) >= least_kills, killed_at
     cluster.start_node("us-1")
     until("the migration", lambda: cluster.try_run("vault", "status").returncode == 0)
 
@@ -213,10 +213,13 @@ def run(cluster):
     exercise(cluster, hook, 0)
     for name in NODES:
         assert status(cluster)[name]["scope"] == "secrets"
-        assert {text for _, text in traces(data(cluster, name))} == set(PLANTED) - {TOKEN, PASSWORD}
+        found = traces(data(cluster, name))
+        assert ACCOUNT in {text for _, text in found} and not {TOKEN, PASSWORD} & {text for _, text in found}
+        assert [file for file, _ in found if file.endswith((".redb", "raft.journal")) or file.startswith("agreed/")] == []
 
     before = snapshot(cluster)
-    migrate_with_kills(cluster, "enable")
+    # The databases are encrypted already, so only a rotation rewrites them.
+    migrate_with_kills(cluster, 2, "enable")
     assert snapshot(cluster) == before
     exercise(cluster, hook, 1)
     signed_bundles(cluster)
@@ -226,7 +229,7 @@ def run(cluster):
     before, old = snapshot(cluster), status(cluster)
     for name in NODES:
         cluster.run("vault", "keygen", "--add", data(cluster, f"{name}.vault-key"))
-    migrate_with_kills(cluster, "rotate")
+    migrate_with_kills(cluster, 6, "rotate")
     for name, node in status(cluster).items():
         assert len(node["keys"]) == 1 and node["keys"] != old[name]["keys"]
         key = data(cluster, f"{name}.vault-key")

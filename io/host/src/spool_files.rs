@@ -42,7 +42,7 @@ pub async fn write(path: &Path, value: &impl Serialize) -> Result<(), Error> {
                 fs::File::open(dir.join("..")).and_then(|parent| platform::disk::sync_all(&parent));
             parent.map_err(io_error(dir))?;
         }
-        sealed::write(&file, &bytes, Content::Data)
+        sealed::write(&file, &bytes, Content::Secret)
     };
     platform::task::spawn_blocking(write).await.map_err(|error| invalid(path, error))?
 }

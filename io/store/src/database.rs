@@ -6,7 +6,7 @@
 use crate::file::{self, FileLock};
 use crate::limits::CACHE_BYTES_SIMULATED;
 use crate::migrate::migrate;
-use crate::sealed_file::{DATABASE, SealedBackend};
+use crate::sealed_file::{DATABASE, SealedBackend, is_exposed};
 use crate::{Error, Result};
 use domain::MemoryBudget;
 use domain::lock;
@@ -83,6 +83,8 @@ pub fn verify(path: &Path) -> Result<()> {
 
 impl Database {
     /// Opens the file at `path`, creating it and its directory if needed. `cache` is in bytes.
+    /// A plain file is encrypted first if its vault requires that.
+    ///
     /// Returns [`Error::InUse`] if another process has it open, [`Error::Corrupt`] if a page or
     /// record fails its checksum, and [`Error::Newer`] if a newer build wrote it.
     pub fn open(path: &Path, schema: &Schema, cache: usize) -> Result<Self> {
@@ -106,7 +108,14 @@ impl Database {
         }
 
         let instance = Instance::open_existing(path, &vault, cache)?;
+        let is_exposed = is_exposed(instance.version, &vault.policy());
         let database = Self::new(instance, schema, newest, vault, Some(location))?;
+        if is_exposed {
+            database.0.replace_file().map_err(|error| match error {
+                Error::Corrupt { .. } => error,
+                _ => Error::not_encrypted(path, error),
+            })?;
+        }
         database.0.vault.register(Arc::<Shared>::downgrade(&database.0));
         Ok(database)
     }
@@ -144,10 +153,6 @@ impl Database {
             failed: AtomicBool::new(false),
             location,
         })))
-    }
-
-    pub(crate) fn vault(&self) -> &Vault {
-        &self.0.vault
     }
 
     /// Returns how often this database has been opened, including this time. It makes identifiers
@@ -189,7 +194,7 @@ impl Database {
     pub fn read(&self) -> Result<Snapshot> {
         let instance = self.0.instance()?;
         let txn = self.track_failure(instance.db.begin_read().map_err(Error::from))?;
-        Ok(Snapshot { txn, vault: Arc::clone(&self.0.vault), _file: instance })
+        Ok(Snapshot { txn, _file: instance })
     }
 
     /// Closes the file. Dropping the database does so too, but ignores errors.

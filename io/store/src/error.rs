@@ -83,6 +83,15 @@ impl Error {
         }
     }
 
+    /// Explains a failure to replace the plain file at `path` with an encrypted copy.
+    pub(crate) fn not_encrypted(path: &std::path::Path, cause: impl std::fmt::Display) -> Self {
+        let reason = format!(
+            "cannot encrypt the file, which is intact; check that the disk has room for a second \
+             copy, and start again ({cause})"
+        );
+        Self::files(path)(std::io::Error::other(reason))
+    }
+
     pub(crate) fn files(path: &std::path::Path) -> impl FnOnce(std::io::Error) -> Self {
         let path = path.to_owned();
         move |source| Self::Files { path, source }

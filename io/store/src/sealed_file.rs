@@ -4,6 +4,8 @@
 //! envelope header, padded | clear bytes | nonce, block, tag | nonce, block, tag | ...
 //! ```
 //!
+//! Any database or journal may hold a secret, also in its free pages, so every scope seals them.
+//!
 //! A database's sealed pages straddle sectors. Like redb itself, this relies on powersafe
 //! overwrite: a torn write leaves the bytes outside its range as they were.
 
@@ -45,6 +47,11 @@ pub(crate) const DATABASE: Geometry =
 pub(crate) const JOURNAL: Geometry =
     Geometry { clear: 0, block: SECTOR, stride: 2 * SECTOR, tolerates_damage: true };
 
+/// Returns whether a file with this key `version` is plain although `policy` seals it.
+pub(crate) fn is_exposed(version: Option<KeyVersion>, policy: &Policy) -> bool {
+    version.is_none() && policy.is_stale(Content::Secret, None)
+}
+
 /// A file that is sealed (encrypted) if it has a key. Offsets and lengths refer to the plaintext.
 #[derive(Debug)]
 pub(crate) struct SealedBackend {
@@ -55,7 +62,7 @@ pub(crate) struct SealedBackend {
 
 impl SealedBackend {
     pub fn create(path: &Path, policy: &Policy, geometry: Geometry) -> Result<Self> {
-        let key = policy.new_key(Content::Data, Layout::Blocks);
+        let key = policy.new_key(Content::Secret, Layout::Blocks);
         let file =
             File::options().read(true).write(true).create_new(true).mode(FILE_MODE).open(path);
         let mut file = file.map_err(Error::files(path))?;

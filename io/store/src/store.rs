@@ -1,7 +1,7 @@
 //! The node's store, with its write operations and snapshots.
 //!
 //! A *blob* is a byte string stored under its hash. An *erasure* is an order to delete a person's
-//! data. The *vault* manages encryption at rest, and *seals* (encrypts) under its current key.
+//! data. The *vault* manages encryption at rest.
 
 use crate::database::Database;
 use crate::limits::CACHE_BYTES;
@@ -17,6 +17,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
+use vault::{Content, Policy, Vault};
 
 /// The durable state of a node, in one file. Readers run concurrently with the single writer.
 #[derive(Debug)]
@@ -26,10 +27,26 @@ pub struct Store {
     erasures: Mutex<Arc<Erasures>>,
 }
 
+/// Removes the blobs' own encryption, which would keep needing its master key after a rotation.
+/// Does nothing unless `policy` encrypts the whole database.
+fn unseal_blobs(db: &Database, policy: &Policy) -> Result<()> {
+    if policy.version(Content::Secret).is_none() {
+        return Ok(());
+    }
+
+    let all = blobs::list_sealed(&*db.read()?)?;
+    for (hash, sealed) in all {
+        db.write(|txn| blobs::unseal(txn, hash, sealed, policy))?;
+    }
+    Ok(())
+}
+
 impl Store {
     /// Opens the store at `path`, creating it and its directory if needed.
     pub fn open(path: &Path) -> Result<Self> {
-        Database::open(path, &SCHEMA, CACHE_BYTES).map(Self::new)
+        let db = Database::open(path, &SCHEMA, CACHE_BYTES)?;
+        unseal_blobs(&db, &Vault::at(path).policy())?;
+        Ok(Self::new(db))
     }
 
     /// Opens or creates a store on any backend. See [`Database::with_backend`].
@@ -89,25 +106,6 @@ impl Store {
     /// Stores a blob durably and returns its BLAKE3 hash.
     pub fn put_blob(&self, bytes: &[u8]) -> Result<[u8; 32]> {
         self.db.write(|txn| blobs::write(txn, bytes))
-    }
-
-    /// Like [`Self::put_blob`], but encrypts the blob even if encryption at rest is limited to
-    /// secrets.
-    pub fn put_secret_blob(&self, bytes: &[u8]) -> Result<()> {
-        self.db.write(|txn| blobs::write_secret(txn, bytes, &self.db.vault().policy()))
-    }
-
-    /// Seals a stored blob as a secret, unless it already has the current key.
-    pub fn reseal_secret_blob(&self, hash: [u8; 32]) -> Result<()> {
-        if !self.view()?.is_stale_secret(hash)? {
-            return Ok(());
-        }
-
-        // Reading inside the write keeps a concurrent removal from being undone.
-        self.db.write(|txn| match self.view()?.blob(hash)? {
-            Some(bytes) => blobs::write_secret(txn, &bytes, &self.db.vault().policy()),
-            None => Ok(()),
-        })
     }
 
     /// Durably removes a blob that belongs to no bundle, and returns whether it existed.

@@ -67,7 +67,7 @@ impl Scope {
 /// The kind of a file's content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Content {
-    /// Credentials and private keys.
+    /// Whatever may hold a credential or a private key, which includes all databases.
     Secret,
     Data,
 }

@@ -180,10 +180,9 @@ impl TenantHost {
         let stopping = || Error::Tenant("the node is shutting down".into());
         let member = log.start_tenant(name, deps).ok_or_else(stopping)?;
         let api = api.upgrade().ok_or_else(stopping)?;
-        let store = Arc::downgrade(&stores.events);
         vault.add_tenant(
             name,
-            TenantFiles { data: config.data.clone(), archive: config.archive_dir(), store },
+            TenantFiles { data: config.data.clone(), archive: config.archive_dir() },
         );
 
         let new_api = |state| api.for_tenant(state, &config.api);

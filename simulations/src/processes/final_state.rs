@@ -24,6 +24,7 @@ use coordination::findings::TriageState;
 use domain::entropy::mix64;
 use incident_service::client::IncidentClient;
 use incidents::IncidentId;
+use node_config::adapters::cluster_files::{node_config, open_vault};
 use rustix::process::Signal;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -270,6 +271,11 @@ fn read(dir: &Path) -> Result<(LogHistory, Vec<JournalEvent>), String> {
     if !dir.join("node.json").exists() {
         return Ok((LogHistory::default(), Vec::new()));
     }
+
+    // The databases can be decrypted while the vault is open.
+    let config = node_config(&dir.with_added_extension("toml"));
+    let _vault =
+        config.and_then(|config| open_vault(&config)).map_err(|error| error.to_string())?;
 
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let history = runtime.map_err(|error| error.to_string())?.block_on(LogHistory::read(dir));

@@ -5,6 +5,7 @@ use super::ConfigFileArgs;
 use crate::prompt::emit;
 use anyhow::{Context, Result, anyhow, bail};
 use bootstrap::{Identity, verify_certificate};
+use encryption::NodeVault;
 use host::clock::now;
 use host::files::{self, read};
 use node_config::NodeConfig;
@@ -20,7 +21,7 @@ pub fn run(ConfigFileArgs { file, printed }: &ConfigFileArgs) -> Result<ExitCode
     // during `check_certificate`. The node is not starting, so no master key is created.
     let vault = node_config::adapters::cluster_files::open_vault(&config);
     let certificate = check_certificate(&config);
-    let data = check_data_dir(&config.data).and_then(|()| Ok(vault.map(drop)?));
+    let data = check_data_dir(&config.data).and_then(|()| check_master_key(&*vault?));
     let problems: Vec<String> = [certificate, data]
         .into_iter()
         .filter_map(|checked| checked.err().map(|error| crate::format_error(&error)))
@@ -90,10 +91,30 @@ fn check_certificate(config: &NodeConfig) -> Result<()> {
     Ok(())
 }
 
+/// Checks that the node has a master key, or can create one.
+fn check_master_key(vault: &NodeVault) -> Result<()> {
+    let Some([preferred, fallback]) = vault.missing_key_files() else { return Ok(()) };
+    if [preferred, fallback]
+        .iter()
+        .any(|path| tempfile::tempfile_in(nearest_existing(path)).is_ok())
+    {
+        return Ok(());
+    }
+    let path = preferred.display();
+    bail!(
+        "cannot create the master key: run `watchfire vault keygen {path}`, and grant \
+         this user read access"
+    )
+}
+
+fn nearest_existing(path: &Path) -> &Path {
+    path.ancestors().find(|ancestor| ancestor.exists()).unwrap_or(Path::new("."))
+}
+
 /// Checks that the current user can write to the data directory, without leaving any files behind.
 fn check_data_dir(dir: &Path) -> Result<()> {
     // A new node creates its directory, so test the nearest existing ancestor.
-    let existing = dir.ancestors().find(|ancestor| ancestor.exists()).unwrap_or(Path::new("."));
+    let existing = nearest_existing(dir);
     tempfile::tempfile_in(existing).map_err(|error| {
         let dir = dir.display();
         let reason = error.kind();

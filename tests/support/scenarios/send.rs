@@ -1,10 +1,12 @@
 //! Logs to send, and the verdicts that nodes have stored for them.
 
+use crate::support::files::master_keys;
 use crate::support::wait::until;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 use store::Store;
+use vault::Vault;
 
 /// Number of events in the log.
 pub const EVENTS: u64 = 40_000;
@@ -30,7 +32,9 @@ pub fn log(run: u64) -> String {
 pub fn scored_events(dir: &Path, nodes: &[&str], matches_source: impl Fn(&str) -> bool) -> u64 {
     let mut entries: BTreeMap<(String, u64), u64> = BTreeMap::new();
     for node in nodes {
-        let path = dir.join("watchfire-cluster").join(node).join("events.redb");
+        let data = dir.join("watchfire-cluster").join(node);
+        let path = data.join("events.redb");
+        let _vault = Vault::mount(std::slice::from_ref(&path), master_keys(&data));
         // A process that another test has forked may still hold a copy of the lock.
         let store = until("the node releases its store", || match Store::open(&path) {
             Err(store::Error::InUse { .. }) => None,

@@ -5,7 +5,7 @@
 //! policy demands.
 
 use crate::backend::BackendResult;
-use crate::sealed_file::{JOURNAL, SealedBackend};
+use crate::sealed_file::{JOURNAL, SealedBackend, is_exposed};
 use crate::{Error, Result, file};
 use domain::lock;
 use redb::StorageBackend;
@@ -31,8 +31,12 @@ fn failed_earlier() -> io::Error {
 
 impl JournalFile {
     pub fn open(path: PathBuf, vault: Arc<Vault>) -> Result<Self> {
-        let file = Mutex::new(Some(SealedBackend::open(&path, &vault.policy(), JOURNAL)?));
-        let shared = Arc::new(Shared { path, vault, file });
+        let file = SealedBackend::open(&path, &vault.policy(), JOURNAL)?;
+        let is_exposed = is_exposed(file.version(), &vault.policy());
+        let shared = Arc::new(Shared { path, vault, file: Mutex::new(Some(file)) });
+        if is_exposed {
+            shared.rewrite().map_err(|error| Error::not_encrypted(&shared.path, error))?;
+        }
         shared.vault.register(Arc::<Shared>::downgrade(&shared));
         Ok(Self(shared))
     }

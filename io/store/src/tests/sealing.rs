@@ -1,10 +1,13 @@
 //! Databases and journals under a vault.
 
+use crate::database::Database;
 use crate::journal::Journal;
-use crate::{Commit, Error, Store};
+use crate::migrate::SCHEMA;
+use crate::tables::blobs;
+use crate::{Commit, Error, Store, record};
 use std::fs;
 use std::path::Path;
-use vault::{MasterKeys, Policy, Scope, Vault, generate_key};
+use vault::{Content, MasterKeys, Policy, Scope, Vault, generate_key};
 
 fn policy(keys: &str, scope: Scope, generation: u64) -> Policy {
     Policy { keys: MasterKeys::parse(keys).unwrap(), scope, generation }
@@ -56,17 +59,33 @@ fn rewrites_lose_no_commit_and_spare_open_snapshots() {
 }
 
 #[test]
-fn a_secret_blob_leaves_no_trace_in_a_plain_store() {
+fn plain_store_is_encrypted_when_opened_and_keeps_its_sealed_blobs() {
     let dir = tempfile::tempdir().unwrap();
-    let (vault, path) =
-        (Vault::mount(&[dir.path().into()], Policy::default()), dir.path().join("a"));
+    let path = dir.path().join("a");
+    let old_key = generate_key();
+    let new_key = generate_key();
+    let hash = *blake3::hash(b"a token").as_bytes();
+    let sealed = policy(&old_key, Scope::Secrets, 0).seal(Content::Secret, b"a token").unwrap();
+
+    let plain = Database::open(&path, &SCHEMA, 1 << 20).unwrap();
+    let fill = |txn: &redb::WriteTransaction| {
+        let stored = record::seal_bytes(2, &hash, &sealed);
+        txn.open_table(blobs::TABLE)?.insert(hash, stored.as_slice())?;
+        blobs::write(txn, b"hunter2")
+    };
+    let deleted = plain.write(fill).unwrap();
+    plain.write(|txn| blobs::remove(txn, deleted)).unwrap();
+    drop(plain);
+
+    let vault = Vault::mount(&[dir.path().into()], policy(&old_key, Scope::Secrets, 0));
     let store = Store::open(&path).unwrap();
-    let hash = store.put_blob(b"hunter2").unwrap();
-    vault.set_policy(policy(&generate_key(), Scope::Secrets, 0));
-    store.reseal_secret_blob(hash).unwrap();
+    assert!(!contains(&path, b"hunter2") && !contains(&path, b"checkpoints"));
+
+    vault.set_policy(policy(&new_key, Scope::Secrets, 1));
     rewrite_all(&vault);
-    assert!(!contains(&path, b"hunter2") && contains(&path, b"checkpoints"));
-    assert_eq!(store.view().unwrap().blob(hash).unwrap().unwrap(), b"hunter2");
+    drop(store);
+    let store = Store::open(&path).unwrap();
+    assert_eq!(store.view().unwrap().blob(hash).unwrap().unwrap(), b"a token");
 }
 
 #[test]

@@ -40,7 +40,7 @@ pub(super) fn services(
         output: config.detection.output.clone(),
     };
     let log = running.member.reader();
-    let vault = VaultService::new(Arc::clone(&data.vault), log.clone(), Arc::clone(&data.store));
+    let vault = VaultService::new(Arc::clone(&data.vault), log.clone());
     let privacy = PrivacyService::new(
         data,
         log.clone(),

@@ -50,6 +50,8 @@ fn log(events: usize) -> Vec<u8> {
 fn persisted_events(cluster: &TestCluster, nodes: &[&str]) -> u64 {
     let mut entries = BTreeMap::new();
     for node in nodes {
+        let config = cluster.config(node, &[]);
+        let _vault = node_config::adapters::cluster_files::open_vault(&config).unwrap();
         // A node's process would exit. Here, its background tasks hold the store until they end.
         let (path, start) = (cluster.path(node).join("events.redb"), Instant::now());
         let store = loop {

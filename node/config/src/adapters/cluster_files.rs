@@ -117,10 +117,9 @@ pub fn open_vault(config: &NodeConfig) -> Result<Arc<NodeVault>, Error> {
     Ok(NodeVault::open(vault_setup(config))?)
 }
 
-/// Like [`open_vault`], for a node that is starting. A new one creates its key if necessary.
+/// Like [`open_vault`], for a node that is starting. It creates its first key if necessary.
 pub fn open_or_create_vault(config: &NodeConfig) -> Result<Arc<NodeVault>, Error> {
-    let is_new = !config.data.join(IDENTITY_FILE).exists();
-    Ok(NodeVault::open(VaultSetup { is_new, ..vault_setup(config) })?)
+    Ok(NodeVault::open(VaultSetup { is_starting: true, ..vault_setup(config) })?)
 }
 
 /// Like [`open_vault`], for the copy of the data directory in a backup.
@@ -140,7 +139,7 @@ fn vault_setup(config: &NodeConfig) -> VaultSetup {
         data: config.data.clone(),
         archive: config.archive_dir(),
         is_archiving: config.archive.enabled,
-        is_new: false,
+        is_starting: false,
     }
 }
 

@@ -62,16 +62,6 @@ impl ClusterClient {
 
     /// Makes all nodes reload their master keys and replace all data keys. Returns the generation.
     pub async fn rotate_vault(&self) -> Result<u64, Error> {
-        if self
-            .vault_status()
-            .await?
-            .values()
-            .flatten()
-            .all(|status| status.scope == Scope::Nothing)
-        {
-            return Err(Error::Declined("nothing is sealed; run `watchfire vault enable`".into()));
-        }
-
         // The generation is the rotation's Unix time, but must exceed all earlier ones even if this
         // machine's clock is behind.
         let applied = self.prepare_vaults().await?.into_iter().map(|status| status.generation);

@@ -168,6 +168,9 @@ fn describe_body(request: &Parts, body: &[u8]) -> String {
         "event omitted".into()
     } else if path == super::preferences::PATH {
         "filter omitted".into()
+    } else if path == "/api/v1/playbooks" || path.starts_with("/api/v1/documents/") {
+        // A playbook may hold passwords, and a list of rule sources URLs with tokens.
+        format!("content omitted ({} bytes, BLAKE3 {})", body.len(), blake3::hash(body))
     } else if path.ends_with("/me/second-factor") {
         "secrets redacted".into()
     } else if path.ends_with("/password") {

@@ -215,8 +215,7 @@ impl DocumentStore {
     pub fn put(&mut self, name: &str, hash: &str, compressed: &[u8]) -> Result<(), Error> {
         let path = self.dir.join(name);
         let io = |error| Error::Io { path: path.clone(), error };
-        let is_private = is_private(name);
-        if !is_valid_name(name) && !is_private {
+        if !is_valid_name(name) && !is_private(name) {
             return Err(Error::Content { path, reason: "unsupported kind of file".into() });
         }
 
@@ -227,7 +226,7 @@ impl DocumentStore {
         // content under the old hash.
         self.index.remove(name);
         self.save_index()?;
-        sealed::write(&path, &text, if is_private { Content::Secret } else { Content::Data })?;
+        sealed::write(&path, &text, Content::Secret)?;
         self.index.insert(name.to_owned(), hash.to_owned());
         self.save_index()
     }
@@ -273,7 +272,7 @@ impl DocumentStore {
         let path = self.dir.join(INDEX);
         let text = serde_json::to_vec(&self.index)
             .map_err(|error| Error::Content { path: path.clone(), reason: error.to_string() })?;
-        sealed::write(&path, &text, Content::Data)
+        sealed::write(&path, &text, Content::Secret)
     }
 }
 

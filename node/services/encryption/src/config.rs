@@ -9,7 +9,7 @@ use vault::Scope;
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct VaultConfig {
-    /// The file with the master key. Defaults to `NAME.vault-key` beside `tls.key` or, if a new
+    /// The file with the master key. Defaults to `NAME.vault-key` beside `tls.key` or, if the
     /// node cannot create it there, beside the data directory.
     pub key_file: Option<PathBuf>,
     /// The name of a systemd credential with the master key. None by default.

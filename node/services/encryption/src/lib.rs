@@ -32,10 +32,12 @@ pub enum Error {
          supply that key, on a further line if another one is current. Nothing was changed"
     )]
     WrongKey { needed: String, origin: String, found: String },
-    #[error("{0}. This node's data cannot be read without that key. Nothing was changed")]
-    MissingKey(Box<Self>),
+    #[error(
+        "{cause}. This node's data and backups are encrypted with master key {needed}, which no \
+         backup contains: put your copy of that key there, or name it in `vault.key_file`. \
+         Nothing was changed"
+    )]
+    MissingKey { needed: String, cause: Box<Self> },
     #[error(transparent)]
     Files(#[from] host::files::Error),
-    #[error(transparent)]
-    Store(#[from] store::Error),
 }

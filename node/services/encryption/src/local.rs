@@ -8,7 +8,6 @@ use crate::Error;
 use crate::adapters::files::{self, check_space, if_found};
 use crate::adapters::keys::KeySource;
 use crate::config::VaultConfig;
-use coordination::control_log::Hash;
 use domain::lock;
 use host::files::io_error;
 use host::sealed::{self, Content};
@@ -16,19 +15,23 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, Weak};
-use store::Store;
-use vault::{KeyVersion, MasterKeys, OpenFile, Policy, Scope, Vault};
+use std::sync::{Arc, Mutex};
+use vault::{MasterKeys, OpenFile, Policy, Scope, Vault};
 
 const STATE_FILE: &str = "vault.json";
-const STORE_FILE: &str = "events.redb";
 const STATE_FORMAT: u32 = 1;
+
+/// Rises when a scope covers more files, which starts a migration.
+const COVERAGE: u32 = 1;
 
 /// The settings that a node needs before it can open its control log.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct State {
     format: u32,
     pub scope: Scope,
+    /// The [`COVERAGE`] to which `is_complete` refers.
+    #[serde(default)]
+    coverage: u32,
     pub generation: u64,
     /// The master keys that files may need, the current one first.
     pub keys: Vec<String>,
@@ -45,8 +48,8 @@ pub struct VaultSetup {
     pub archive: PathBuf,
     /// Whether the archive's actors run, which replace its journals themselves.
     pub is_archiving: bool,
-    /// Whether the node is about to start for the first time. It then seals its secrets.
-    pub is_new: bool,
+    /// Whether the node is about to start. It then needs a master key, and may create its first.
+    pub is_starting: bool,
 }
 
 /// A mounted vault.
@@ -57,8 +60,6 @@ pub struct NodeVault {
     pub(crate) state: Mutex<State>,
     /// The files that the running migration has yet to rewrite.
     pub(crate) pending: AtomicUsize,
-    /// The key under which this process has purged the plain secrets from the store.
-    purged: Mutex<Option<KeyVersion>>,
     /// The files of each tenant that this node has started, except the default one.
     pub(crate) tenants: Mutex<BTreeMap<String, TenantFiles>>,
 }
@@ -68,14 +69,6 @@ pub struct NodeVault {
 pub struct TenantFiles {
     pub data: PathBuf,
     pub archive: PathBuf,
-    pub store: Weak<Store>,
-}
-
-/// A tenant whose files are to be migrated.
-pub(crate) struct Tenant {
-    pub files: TenantFiles,
-    /// The blobs that hold its credentials.
-    pub secrets: Vec<Hash>,
 }
 
 impl NodeVault {
@@ -88,7 +81,7 @@ impl NodeVault {
     pub fn open(setup: VaultSetup) -> Result<Arc<Self>, Error> {
         let state = read_state(&setup.state_dir.join(STATE_FILE))?;
         let is_explicit = setup.config.sources() > 0 || setup.config.seal.is_some();
-        let least = if is_explicit || setup.is_new { Scope::Secrets } else { Scope::Nothing };
+        let least = if is_explicit || setup.is_starting { Scope::Secrets } else { Scope::Nothing };
         let scope = state.scope.max(setup.config.seal.unwrap_or(least));
 
         let dirs = [&setup.data, &setup.state_dir, &setup.archive].map(PathBuf::clone);
@@ -97,14 +90,13 @@ impl NodeVault {
             vault: Vault::mount(&dirs, Policy::default()),
             state: Mutex::new(State { scope, ..state.clone() }),
             pending: AtomicUsize::new(0),
-            purged: Mutex::default(),
             tenants: Mutex::default(),
             setup,
         };
 
         if scope == Scope::Nothing {
-            // Nothing is sealed, but load any keys for reading: after a restore of the data
-            // directory, an archive elsewhere may hold newer, sealed files.
+            // The node has never started with a key. Load any for reading: after a restore of the
+            // data directory, an archive elsewhere may hold newer, sealed files.
             this.vault.set_policy(Policy {
                 keys: this.source.load().unwrap_or_default(),
                 ..Policy::default()
@@ -112,36 +104,31 @@ impl NodeVault {
             return Ok(Arc::new(this));
         }
 
-        match this.load_keys(this.setup.is_new) {
-            Ok(keys) => {
-                let policy = Policy { keys, scope, generation: state.generation };
-                *lock(&this.state) = advance(&state, &policy);
-                // A new node has never stored a plain secret, so there is nothing to purge.
-                if this.setup.is_new {
-                    *lock(&this.purged) = policy.version(Content::Secret);
-                }
-                this.vault.set_policy(policy);
-            }
-            // No file needs a key yet, and the configuration has no vault settings, so the node may
-            // start without one. The vault's actor retries and warns.
-            Err(_) if state.keys.is_empty() && !is_explicit => {}
-            Err(error) => return Err(error),
-        }
+        let policy = Policy { keys: this.load_keys()?, scope, generation: state.generation };
+        *lock(&this.state) = advance(&state, &policy);
+        this.vault.set_policy(policy);
         Ok(Arc::new(this))
     }
 
+    /// Returns the places where the next start tries to create a master key, if there is none.
+    pub fn missing_key_files(&self) -> Option<&[PathBuf; 2]> {
+        self.source.missing_default()
+    }
+
     /// Loads the keys, which must include all that files may need.
-    pub(crate) fn load_keys(&self, may_create: bool) -> Result<MasterKeys, Error> {
+    pub(crate) fn load_keys(&self) -> Result<MasterKeys, Error> {
         let needed = lock(&self.state).keys.clone();
         if needed.is_empty() {
             self.source.check_outside(&self.setup.data)?;
-            if may_create {
+            if self.setup.is_starting {
                 self.source.create_default()?;
             }
             return self.source.load();
         }
 
-        let keys = self.source.load().map_err(|error| Error::MissingKey(error.into()))?;
+        let missing =
+            |cause: Error| Error::MissingKey { needed: needed.join(" and "), cause: cause.into() };
+        let keys = self.source.load().map_err(missing)?;
         let found: Vec<String> = keys.ids().map(|id| id.to_string()).collect();
         match needed.into_iter().find(|id| !found.contains(id)) {
             Some(needed) => Err(Error::WrongKey {
@@ -156,7 +143,7 @@ impl NodeVault {
     /// Records the state. Call this once the data directory is locked.
     pub fn save(&self) -> Result<(), Error> {
         let state = lock(&self.state).clone();
-        if state.scope == Scope::Nothing { Ok(()) } else { self.store(state) }
+        self.store(state)
     }
 
     fn store(&self, state: State) -> Result<(), Error> {
@@ -173,11 +160,11 @@ impl NodeVault {
         let current = self.vault.policy();
         let scope = scope.max(state.scope);
         let generation = generation.max(state.generation);
-        if scope == Scope::Nothing || (scope, generation) == (current.scope, current.generation) {
+        if (scope, generation) == (current.scope, current.generation) {
             return Ok(());
         }
 
-        let policy = Policy { keys: self.load_keys(true)?, scope, generation };
+        let policy = Policy { keys: self.load_keys()?, scope, generation };
         // Store the state first, so that a restart demands the new key as soon as any file may need
         // it.
         self.store(advance(&state, &policy))?;
@@ -190,27 +177,16 @@ impl NodeVault {
         lock(&self.tenants).insert(name.to_owned(), files);
     }
 
-    pub(crate) fn default_tenant(&self, store: &Arc<Store>) -> TenantFiles {
-        TenantFiles {
-            data: self.setup.data.clone(),
-            archive: self.setup.archive.clone(),
-            store: Arc::downgrade(store),
-        }
+    pub(crate) fn default_tenant(&self) -> TenantFiles {
+        TenantFiles { data: self.setup.data.clone(), archive: self.setup.archive.clone() }
     }
 
     /// Rewrites the stale files.
-    pub(crate) fn migrate(&self, tenants: &[Tenant]) -> Result<(), Error> {
+    pub(crate) fn migrate(&self, tenants: &[TenantFiles]) -> Result<(), Error> {
         let mut state = lock(&self.state).clone();
         let policy = self.vault.policy();
-        if policy.scope == Scope::Nothing {
-            return Ok(());
-        }
-
-        // A failure here is returned only after the files have had their turn.
-        let purged = self.reseal_secrets(tenants, state.is_complete);
         let files = self.list_files(tenants)?;
         let stale_files = self.rewrite_stale(files, &policy)?;
-        purged?;
 
         // A file may have been renamed during the listing, so only a pass without work is final.
         if !state.is_complete && stale_files == 0 {
@@ -222,10 +198,10 @@ impl NodeVault {
     }
 
     /// Lists the tenants' files, and deletes those that interrupted writes have left.
-    fn list_files(&self, tenants: &[Tenant]) -> Result<Vec<(PathBuf, Content)>, Error> {
+    fn list_files(&self, tenants: &[TenantFiles]) -> Result<Vec<(PathBuf, Content)>, Error> {
         let mut listing = files::Listing::default();
         for tenant in tenants {
-            files::list(&tenant.files.data, &tenant.files.archive, &mut listing)?;
+            files::list(&tenant.data, &tenant.archive, &mut listing)?;
         }
         // No write is in progress under this lock, so a temporary file that still exists is unused.
         self.vault
@@ -250,7 +226,7 @@ impl NodeVault {
         }
         let mut open = self.vault.open_files();
         open.retain(|file| {
-            file.upgrade().is_some_and(|file| policy.is_stale(Content::Data, file.version()))
+            file.upgrade().is_some_and(|file| policy.is_stale(Content::Secret, file.version()))
         });
         let stale_files = open.len() + stale.len();
         self.pending.store(stale_files, Ordering::Relaxed);
@@ -267,29 +243,6 @@ impl NodeVault {
             record(self.reseal(path, *content));
         }
         result.map(|()| stale_files)
-    }
-
-    /// Seals the tenants' credentials under the current key, and purges their earlier copies.
-    fn reseal_secrets(&self, tenants: &[Tenant], is_complete: bool) -> Result<(), Error> {
-        for tenant in tenants {
-            let Some(store) = tenant.files.store.upgrade() else { continue };
-            for hash in &tenant.secrets {
-                store.reseal_secret_blob(*hash)?;
-            }
-        }
-
-        let policy = self.vault.policy();
-        let mut purged = lock(&self.purged);
-        let version = policy.version(Content::Secret);
-        // The database's free pages still hold the earlier blobs. With `Scope::All`, the whole file
-        // is rewritten anyway.
-        if !is_complete && policy.scope == Scope::Secrets && *purged != version {
-            for tenant in tenants {
-                self.compact(&tenant.files.data, &[STORE_FILE])?;
-            }
-            *purged = version;
-        }
-        Ok(())
     }
 
     /// Rewrites the open databases with these names in `dir`, which drops their deleted records.
@@ -330,7 +283,13 @@ fn advance(state: &State, policy: &Policy) -> State {
     let earlier: Vec<String> = state.keys.iter().filter(|id| !keys.contains(id)).cloned().collect();
     keys.extend(earlier);
 
-    let next = State { scope: policy.scope, generation: policy.generation, keys, ..state.clone() };
+    let next = State {
+        scope: policy.scope,
+        coverage: COVERAGE,
+        generation: policy.generation,
+        keys,
+        ..state.clone()
+    };
     State { is_complete: state.is_complete && next == *state, ..next }
 }
 

@@ -1,27 +1,25 @@
 //! The actor that follows the cluster's vault flags, and the requests of operators.
 //!
 //! The *vault* encrypts, or *seals*, a node's files at rest. One flag in the control log sets the
-//! *scope*: nothing, only secrets, or everything. Another sets the *generation*, which rises with
-//! each key rotation. The *provider* operates the cluster, and acts outside any named tenant.
+//! *scope*: whatever may hold a secret, or everything. Another sets the *generation*, which rises
+//! with each key rotation. The *provider* operates the cluster, and acts outside any named tenant.
 
-use crate::local::{NodeVault, Tenant};
+use crate::local::{NodeVault, TenantFiles};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
 use actors::service::Service;
 use cluster::member::ControlLogReader;
 use cluster::transport::{Caller, Permission, Resource};
 use cluster::{BoxFuture, rpc};
-use coordination::control_log::{ControlLog, Hash};
+use coordination::control_log::ControlLog;
 use coordination::flags::{Flag, Flags};
 use domain::lock;
 use observability::{Metrics, Reporter, gauge};
-use pipeline::adapters::documents::is_private;
 use platform::task::spawn_blocking;
 use serde::{Deserialize, Serialize};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use store::Store;
 use vault::Scope;
 
 pub const SCOPE_FLAG: &str = "vault.scope";
@@ -39,7 +37,7 @@ const TICKS_PER_CHECK: u32 = 1_200;
 #[derive(Serialize, Deserialize)]
 pub enum VaultRequest {
     Status,
-    /// Checks that the keys can be loaded, after creating the default key file if there is none.
+    /// Checks that the keys can be loaded.
     Prepare,
 }
 
@@ -65,7 +63,6 @@ impl rpc::JsonMessage for VaultStatus {}
 pub struct VaultService {
     local: Arc<NodeVault>,
     log: ControlLogReader,
-    store: Arc<Store>,
     error: Mutex<Option<String>>,
 }
 
@@ -81,15 +78,9 @@ fn target(log: &ControlLog) -> (Scope, u64) {
     (required_scope(log), GENERATION_FLAG.get(log).unwrap_or(0))
 }
 
-/// Returns the blobs that hold a tenant's credentials.
-fn secrets(log: &ControlLog) -> Vec<Hash> {
-    let private = log.documents().all().iter().filter(|(name, _)| is_private(name));
-    private.map(|(_, document)| document.hash).collect()
-}
-
 impl VaultService {
-    pub fn new(local: Arc<NodeVault>, log: ControlLogReader, store: Arc<Store>) -> Arc<Self> {
-        Arc::new(Self { local, log, store, error: Mutex::default() })
+    pub fn new(local: Arc<NodeVault>, log: ControlLogReader) -> Arc<Self> {
+        Arc::new(Self { local, log, error: Mutex::default() })
     }
 
     pub fn service(self: &Arc<Self>) -> Service {
@@ -107,25 +98,18 @@ impl VaultService {
             scope: policy.scope,
             generation: policy.generation,
             key_source: self.local.source.to_string(),
-            complete: state.scope == Scope::Nothing || (state.is_complete && pending_files == 0),
+            complete: state.is_complete && pending_files == 0,
             keys: state.keys,
             pending_files,
             error: lock(&self.error).clone(),
         }
     }
 
-    /// Returns the files and secrets of all tenants, or `None` while one is starting.
-    fn tenants(&self, log: &ControlLog) -> Option<Vec<Tenant>> {
+    /// Returns the files of all tenants, or `None` while one is starting.
+    fn tenants(&self, log: &ControlLog) -> Option<Vec<TenantFiles>> {
         let started = lock(&self.local.tenants);
-        let mut tenants = Vec::new();
-        for (name, tenant) in log.tenants().all() {
-            let files = started.get(&**name)?.clone();
-            tenants.push(Tenant { files, secrets: secrets(&tenant.log) });
-        }
-
-        let files = self.local.default_tenant(&self.store);
-        tenants.push(Tenant { files, secrets: secrets(log) });
-        Some(tenants)
+        let named = log.tenants().all().keys().map(|name| started.get(&**name).cloned());
+        named.chain([Some(self.local.default_tenant())]).collect()
     }
 
     /// Applies the flags to new writes. Then seals the existing files, if a periodic check is due
@@ -211,8 +195,7 @@ impl rpc::Service for VaultService {
                     return Err(rpc::Error::rejected("only the provider can manage master keys"));
                 }
                 let local = Arc::clone(&self.local);
-                // `true` allows creating the default key file.
-                let loaded = spawn_blocking(move || local.load_keys(true)).await;
+                let loaded = spawn_blocking(move || local.load_keys()).await;
                 loaded.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)?;
             }
             Ok(self.status())

@@ -65,19 +65,16 @@ impl TestCluster {
         Links::new(credentials(&tls).unwrap(), Arc::new(TcpConnector), None, 1)
     }
 
-    /// Starts or restarts a node. A new node without `seeds` bootstraps the cluster and is its only
-    /// voter. The region is the first part of the name.
-    pub async fn start(&self, name: &str, seeds: &[&str]) -> TestNode {
+    /// Returns a node's configuration. The region is the first part of the name.
+    pub fn config(&self, name: &str, seeds: &[&str]) -> NodeConfig {
         let region = name.split('-').next().unwrap();
-        let data = self.path(name);
-        let bootstraps = seeds.is_empty() && !data.exists();
-        let config = NodeConfig {
+        NodeConfig {
             cluster: "acme".into(),
             region: region.into(),
             name: name.into(),
             listen: "127.0.0.1:0".into(),
             advertise: None,
-            data,
+            data: self.path(name),
             seeds: seeds.iter().map(|s| (*s).to_owned()).collect(),
             votes: seeds.is_empty(),
             profile: "lan".into(),
@@ -103,7 +100,14 @@ impl TestCluster {
             api: Default::default(),
             uplink: None,
             tenants: Default::default(),
-        };
+        }
+    }
+
+    /// Starts or restarts a node. A new node without `seeds` bootstraps the cluster and is its only
+    /// voter.
+    pub async fn start(&self, name: &str, seeds: &[&str]) -> TestNode {
+        let config = self.config(name, seeds);
+        let bootstraps = seeds.is_empty() && !config.data.exists();
         let fatal = FatalHandler::new(|error| panic!("{error}"));
         let mode = if bootstraps { StartMode::Bootstrap } else { StartMode::Join };
         let vault = node_config::adapters::cluster_files::open_or_create_vault(&config).unwrap();

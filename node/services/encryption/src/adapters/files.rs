@@ -5,7 +5,7 @@
 
 use host::files::{Error, io_error};
 use host::sealed::{Content, RESEALING};
-use pipeline::adapters::documents::{documents_dir, is_private};
+use pipeline::adapters::documents::documents_dir;
 use std::ffi::OsStr;
 use std::fs;
 use std::io::{self, ErrorKind};
@@ -18,7 +18,14 @@ const FILES: [(&str, Content); 5] = [
     ("renewed.pem", Content::Secret),
     ("signing.key", Content::Secret),
 ];
-const DIRS: [&str; 6] = ["audit", "audit-spool", "notify", "recent", "run-spool", "sent"];
+const DIRS: [(&str, Content); 6] = [
+    ("audit", Content::Data),
+    ("audit-spool", Content::Secret),
+    ("notify", Content::Data),
+    ("recent", Content::Data),
+    ("run-spool", Content::Secret),
+    ("sent", Content::Data),
+];
 /// The extension of the output of a `file` notification channel.
 const OUTPUT: &str = "findings";
 /// The extensions of the files that an interrupted write leaves.
@@ -42,10 +49,9 @@ pub(crate) fn list(data: &Path, archive: &Path, listing: &mut Listing) -> Result
         listing.files.push((path, content));
     }
 
-    let documents = documents_dir(data);
-    let mut dirs = Vec::from(DIRS.map(|name| data.join(name)));
-    dirs.extend([documents.clone(), archive.to_owned()]);
-    while let Some(dir) = dirs.pop() {
+    let mut dirs = Vec::from(DIRS.map(|(name, content)| (data.join(name), content)));
+    dirs.extend([(documents_dir(data), Content::Secret), (archive.to_owned(), Content::Data)]);
+    while let Some((dir, content)) = dirs.pop() {
         let entries = fs::read_dir(&dir).and_then(Iterator::collect::<io::Result<Vec<_>>>);
         for path in if_found(entries, &dir)?.into_iter().flatten().map(|entry| entry.path()) {
             // The archive may be on a volume that holds other things.
@@ -55,13 +61,10 @@ pub(crate) fn list(data: &Path, archive: &Path, listing: &mut Listing) -> Result
 
             let extension = path.extension().and_then(OsStr::to_str).unwrap_or_default();
             if path.is_dir() {
-                dirs.push(path);
+                dirs.push((path, content));
             } else if TEMPORARY.contains(&extension) {
                 listing.temporary.push(path);
             } else if extension != OUTPUT {
-                let document = path.strip_prefix(&documents).ok().and_then(Path::to_str);
-                let content =
-                    if document.is_some_and(is_private) { Content::Secret } else { Content::Data };
                 listing.files.push((path, content));
             }
         }

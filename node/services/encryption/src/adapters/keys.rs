@@ -64,7 +64,12 @@ impl KeySource {
             _ => {
                 let beside_data =
                     data.with_file_name(beside_tls_key.file_name().unwrap_or_default());
-                Self::Default([beside_tls_key.to_owned(), beside_data])
+                let preferred = if is_inside(beside_tls_key, data) {
+                    beside_data.as_path()
+                } else {
+                    beside_tls_key
+                };
+                Self::Default([preferred.to_owned(), beside_data.clone()])
             }
         }
     }
@@ -85,19 +90,23 @@ impl KeySource {
 
     /// Refuses a key that backups of `data` would contain.
     pub fn check_outside(&self, data: &Path) -> Result<(), Error> {
-        let Some(path) = self.file() else { return Ok(()) };
-        let real = |dir: &Path| Path::new(".").join(dir).canonicalize().ok();
-        match path.parent().and_then(real).zip(real(data)) {
-            Some((dir, data)) if dir.starts_with(&data) => Err(self.error(
+        if self.file().is_some_and(|path| is_inside(path, data)) {
+            return Err(self.error(
                 "the key must not be in the data directory; set `vault.key_file` to another place",
-            )),
-            _ => Ok(()),
+            ));
         }
+        Ok(())
     }
 
-    /// Creates the default key file if it is the source and does not exist.
+    /// Returns the places of the default key file if it is the source and does not exist.
+    pub fn missing_default(&self) -> Option<&[PathBuf; 2]> {
+        let Self::Default(paths) = self else { return None };
+        paths.iter().all(|path| !path.exists()).then_some(paths)
+    }
+
+    /// Creates the default key file if it is missing.
     pub fn create_default(&self) -> Result<(), Error> {
-        let (Self::Default([_, fallback]), Some(path)) = (self, self.file()) else { return Ok(()) };
+        let Some([path, fallback]) = self.missing_default() else { return Ok(()) };
         let Err(error) = create_key_file(path) else { return Ok(()) };
         if create_key_file(fallback).is_ok() {
             return Ok(());
@@ -118,6 +127,11 @@ impl KeySource {
         let text = text.map_err(|error| self.error(error))?;
         MasterKeys::parse(&text).map_err(|error| self.error(error))
     }
+}
+
+fn is_inside(file: &Path, dir: &Path) -> bool {
+    let real = |dir: &Path| Path::new(".").join(dir).canonicalize().ok();
+    file.parent().and_then(real).zip(real(dir)).is_some_and(|(parent, dir)| parent.starts_with(dir))
 }
 
 fn read_credential(name: &str) -> io::Result<String> {

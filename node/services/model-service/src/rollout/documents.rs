@@ -218,7 +218,7 @@ impl RolloutCore {
                         missing = true;
                         continue;
                     };
-                    self.put_document_blob(name, compressed.clone()).await?;
+                    self.put_blob(compressed.clone()).await?;
                     Arc::new(compressed)
                 }
             };
@@ -328,7 +328,7 @@ impl RolloutCore {
         };
         checked.map_err(rpc::Error::Rejected)?;
 
-        self.put_document_blob(&name, bytes).await.map_err(rpc::Error::rejected)?;
+        self.put_blob(bytes).await.map_err(rpc::Error::rejected)?;
         let is_secret = is_private(&name);
         let put =
             Command::PutDocument { name: name.into(), expected, hash: Some(hash), by: by.into() };

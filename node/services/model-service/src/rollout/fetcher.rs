@@ -9,7 +9,6 @@ use super::limits::{MAX_BUNDLE_BYTES, MAX_PLAYBOOK_BYTES, RETRY_DELAY};
 use super::{BundleState, Error, RolloutCore, blobs, lock, signatures};
 use coordination::control_log::{BundleStage, ControlLog, Hash};
 use models::bundle::Bundle;
-use pipeline::adapters::documents::is_private;
 use pipeline::recorder::store_cluster_bundle;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -194,15 +193,6 @@ impl RolloutCore {
             Ok(bytes) => self.put_blob(bytes).await.map(|()| true),
             Err(_) => Ok(false),
         }
-    }
-
-    /// Stores a document's content, as a secret if its name marks it as private.
-    pub(super) async fn put_document_blob(&self, name: &str, bytes: Vec<u8>) -> Result<(), Error> {
-        if !is_private(name) {
-            return self.put_blob(bytes).await;
-        }
-        let store = Arc::clone(&self.deps.store);
-        write_blocking(move || store.put_secret_blob(&bytes)).await
     }
 
     pub(super) async fn put_blob(&self, bytes: Vec<u8>) -> Result<(), Error> {
