@@ -8,6 +8,7 @@ use crate::prompt::{OutputArgs, emit};
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use formatting::visible;
+use host::address::redact_url;
 use packs::archive::Pack;
 use packs::content;
 use packs::installed::{Installed, Origin};
@@ -114,7 +115,7 @@ pub fn run(command: &PacksCommand) -> Result<()> {
         PacksCommand::Update { names, store } => install::update(names, store),
         PacksCommand::Remove { name, store } => install::remove(name, store),
         PacksCommand::List { store, printed } => {
-            list(&store.read(PACKS, files::open_installed)?, printed)
+            list(store.read(PACKS, files::open_installed)?, printed)
         }
     }
 }
@@ -147,17 +148,20 @@ fn search(SearchArgs { words, index, printed }: &SearchArgs) -> Result<()> {
     })
 }
 
-fn list(installed: &Installed, printed: &OutputArgs) -> Result<()> {
+fn list(mut installed: Installed, printed: &OutputArgs) -> Result<()> {
+    for pack in installed.packs.values_mut() {
+        *pack.origin.location_mut() = redact_url(pack.origin.location());
+    }
+
     emit(printed.output, &json!({ "packs": Vec::from_iter(installed.packs.values()) }), || {
         if installed.packs.is_empty() {
             return "no packs; see `watchfire packs add`".into();
         }
         let lines = installed.packs.values().map(|pack| {
-            let (Origin::File(from) | Origin::Index(from)) = &pack.origin;
             format!(
                 "{}  from {}, signed by {}",
                 pack.manifest,
-                visible(from),
+                visible(pack.origin.location()),
                 visible(&pack.signer)
             )
         });

@@ -19,7 +19,7 @@ use clap::Subcommand;
 pub use library::{RuleLibrary, load_rules};
 pub use manage::{SIGMAHQ, SIGMAHQ_LICENSE, sigmahq_url};
 use pipeline::adapters::documents::RULES;
-pub use source::fetch;
+pub use source::{fetch, stored_urls};
 use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\

@@ -1,14 +1,18 @@
 //! Tests that secrets are readable neither on a node's disk nor by a viewer.
 
+use crate::refusals::Peer;
 use crate::support::cluster::Cluster;
 use crate::support::command::try_run;
 use crate::support::files::{decrypt, master_keys};
 use crate::support::nodes::Layout;
 use crate::support::wait::until;
+use flate2::read::GzDecoder;
+use model_service::rollout::Rollout;
+use model_service::rollout::message::{ModelRequest, ModelResponse};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 const PASSWORD: &str = "correct horse battery";
 
@@ -129,4 +133,64 @@ fn rotation_in_the_default_scope_leaves_nothing_under_the_old_key() {
     cluster.nodes.start("eu-1");
     cluster.settle_all();
     assert!(cluster.run("--tenant acme playbook list").contains("page"));
+}
+
+#[test]
+fn urls_of_stored_rules_and_packs_become_secrets_after_an_upgrade() {
+    const PIN: &str = "feature_level = 5\n";
+    const RULE: &str = "title: Canary used
+logsource: {product: watchfire, category: authentication}
+detection: {selection: {user: canary}, condition: selection}
+level: high
+";
+    let cluster =
+        Cluster::start_with(|nodes| nodes.edit_all_configs(|text| format!("{PIN}{text}")));
+    let url = format!("https://git.example.com/soc.yml?token={OWN_SECRET}&v=1.0");
+    let source = json!({
+        "from": url, "license": format!("as stated by {url}"),
+        "files": { format!("soc.yml?token={OWN_SECRET}&v=1.0"): RULE },
+    });
+    let name = format!("soc.yml?token={OWN_SECRET}&v=1");
+    let rules = json!({ "format": 1, "sources": { name: source }, "off": [] });
+    let packs = json!({ "format": 1, "packs": { "shop": {
+        "name": "shop", "version": "1.0.0", "description": "", "license": "MIT", "signer": "",
+        "origin": { "index": format!("https://git.example.com/{OWN_SECRET}") }, "parsers": [],
+    }}});
+    for (document, content) in [("rules.json", rules), ("packs.json", packs)] {
+        let (status, body) =
+            cluster.request(0, &format!("PUT /api/v1/documents/{document}"), &content);
+        assert_eq!(status, 204, "{body}");
+    }
+
+    cluster.nodes.edit_all_configs(|text| text.replace(PIN, ""));
+    for name in cluster.nodes.names() {
+        cluster.nodes.restart(name);
+        cluster.settle_all();
+    }
+
+    let viewer = cluster.sign_in(1, "vic", "viewer");
+    for document in ["rules.json", "packs.json"] {
+        viewer.wait_for(&format!("/api/v1/documents/{document}"), "https://git.example.com/…");
+    }
+    for route in ["documents/rules.json", "documents/packs.json", "rules", "audit"] {
+        let reply = viewer.get(&format!("/api/v1/{route}"));
+        assert!(reply.status == 200 && !reply.body.contains(OWN_SECRET), "{route}: {}", reply.body);
+    }
+    assert!(cluster.run("rules list --source soc").contains("Canary used"));
+
+    let stored_urls = |role: &str| {
+        let peer = Peer::operator(&cluster, role, &format!("--role {role}"));
+        let all = peer.call::<Rollout>(&ModelRequest::Documents.into()).unwrap().header;
+        let ModelResponse::Documents(all) = all else { panic!("no documents") };
+        let request = ModelRequest::Chunk { hash: all["source-urls.json"].hash, offset: 0 };
+        let packed = peer.call::<Rollout>(&request.into())?.body;
+        Ok::<_, String>(io::read_to_string(GzDecoder::new(&packed[..])).unwrap())
+    };
+    assert!(stored_urls("viewer").unwrap_err().contains("download denied"));
+    assert!(stored_urls("detection-engineer").unwrap().contains(&url));
+
+    cluster.run("rules remove soc");
+    cluster.settle();
+    let left = stored_urls("admin").unwrap();
+    assert!(!left.contains(&url) && left.contains("shop"), "{left}");
 }

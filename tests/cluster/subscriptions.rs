@@ -286,7 +286,10 @@ fn pack_is_updated_only_to_a_later_version_from_its_signer() {
         fs::create_dir(dir.join(version)).unwrap();
         let created = run_line(dir, &format!("packs create shop --key {key} --out {version}"));
         for file in ["index.json", &format!("shop-{version}.tar.gz")] {
-            publisher.publish(&format!("/{file}"), fs::read(dir.join(version).join(file)).unwrap());
+            publisher.publish(
+                &format!("/secret-key/{file}"),
+                fs::read(dir.join(version).join(file)).unwrap(),
+            );
         }
         created.split("--signer ").nth(1).unwrap().trim().to_owned()
     };
@@ -295,7 +298,7 @@ fn pack_is_updated_only_to_a_later_version_from_its_signer() {
     }
 
     let signer = release("1.0.0", "own.key");
-    let url = format!("http://{}/", publisher.service.address);
+    let url = format!("http://{}/secret-key/", publisher.service.address);
     cluster.run(&format!("subscriptions add pack shop {url} --signer {signer} --internal"));
     release("1.1.0", "own.key");
     assert!(cluster.run("subscriptions refresh shop").contains("version 1.1.0"));
@@ -305,7 +308,10 @@ fn pack_is_updated_only_to_a_later_version_from_its_signer() {
     release("0.9.0", "own.key");
     assert!(refusal(&cluster, "shop").contains("shop 1.1.0 is installed"));
     assert!(cluster.run("rules list").contains("Export by 1.1.0"));
-    assert!(cluster.run("packs list").contains("shop 1.1.0"));
+    let listed = cluster.run("packs list");
+    assert!(listed.contains("shop 1.1.0") && !listed.contains("secret-key"), "{listed}");
+    assert!(!cluster.get(0, "/api/v1/documents/packs.json").to_string().contains("secret-key"));
+    assert!(cluster.run("packs update").contains("skipped shop"));
 }
 
 #[test]

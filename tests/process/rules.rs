@@ -1,6 +1,9 @@
 //! Tests of adding rules to a state directory from directories, archives and URLs.
 
+use crate::support::cluster::Cluster;
 use crate::support::command::watchfire;
+use crate::support::nodes::Layout;
+use crate::support::wait::until;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::{ServerConfig, ServerConnection, Stream};
 use std::io::{Read as _, Write as _};
@@ -170,6 +173,9 @@ fn server(dir: &Path) -> u16 {
             let (head, body) = match request.split(' ').nth(1) {
                 Some("/moved") => (moved("/rules.zip"), Vec::new()),
                 Some("/plain") => (moved(&format!("http://127.0.0.1:{port}/")), Vec::new()),
+                Some(path) if !path.contains("/rules.zip") => {
+                    (b"HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n".to_vec(), Vec::new())
+                }
                 _ => {
                     let body = zip(&[("rules/one.yml", &rule(1, "zerilo"))]);
                     let head = format!("HTTP/1.1 200 OK\r\ncontent-length: {}\r\n", body.len());
@@ -203,6 +209,38 @@ fn rules_are_fetched_only_over_trusted_tls() {
     run(dir, 1, &["rules", "add", &address("rules.zip"), "--name", "stranger"]);
     let all = run(dir, 0, &["rules", "list", "--source", "far"]);
     assert!(all.contains("Start of zerilo"), "{all}");
+}
+
+#[test]
+fn tokens_in_urls_are_used_but_never_shown() {
+    let mut port = 0;
+    let cluster = Cluster::start_in(Layout::one_region(1), |nodes| {
+        port = server(nodes.dir());
+        nodes.configure_all(&format!(
+            "[traces]\nendpoint = 'http://ann:hunter2@127.0.0.1:{port}'\n"
+        ));
+    });
+    let dir = cluster.dir();
+    let url =
+        |file: &str| format!("https://{}:{port}/hunter2/{file}?token=hunter2&v=1.0", "localhost");
+
+    let mut shown = Vec::new();
+    for backend in ["--state", "--cluster=watchfire-cluster/operator.toml"] {
+        shown.push(run(dir, 0, &["rules", "add", &url("rules.zip"), backend]));
+        shown.push(run(dir, 0, &["rules", "update", "rules", backend]));
+        shown.push(run(dir, 0, &["rules", "list", "zerilo", "--output", "json", backend]));
+        shown.push(run(dir, 1, &["rules", "add", &url("missing.yml"), backend]));
+        shown.push(run(dir, 1, &["packs", "add", "shop", "--index", &url("packs"), backend]));
+    }
+    shown.push(findings_for(dir, "zerilo"));
+    shown.push(cluster.get(0, "/api/v1/documents/rules.json").to_string());
+    shown.push(until("the export fails", || {
+        Some(cluster.log(0)).filter(|log| log.contains("trace export failed"))
+    }));
+
+    for text in shown {
+        assert!(text.contains(&format!(":{port}")) && !text.contains("hunter2"), "{text}");
+    }
 }
 
 #[test]

@@ -181,9 +181,39 @@ pub fn url_host(url: &str) -> String {
     authority.and_then(|authority| authority.as_str().rsplit('@').next()).unwrap_or("?").into()
 }
 
+/// Stands for the path and the query in the result of [`redact_url`].
+const REDACTED_PATH: &str = "/…";
+
+/// Returns a URL as others may see it, with only its scheme, host and port. A path stays as it is.
+pub fn redact_url(location: &str) -> String {
+    match location.split_once("://") {
+        Some((scheme, _)) if !is_redacted(location) => {
+            format!("{scheme}://{}{REDACTED_PATH}", url_host(location))
+        }
+        _ => location.to_owned(),
+    }
+}
+
+pub fn is_redacted(location: &str) -> bool {
+    location.ends_with(REDACTED_PATH)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn redacted_url_keeps_only_its_scheme_host_and_port() {
+        for (location, expected) in [
+            ("https://ann:SECRET@a.example:81/SECRET?k=SECRET", "https://a.example:81/…"),
+            ("https://a.example?k=SECRET", "https://a.example/…"),
+            ("https://a.example/not valid/SECRET", "https://?/…"),
+            ("/srv/rules.zip", "/srv/rules.zip"),
+        ] {
+            assert_eq!(redact_url(location), expected);
+            assert_eq!(redact_url(expected), expected);
+        }
+    }
 
     #[test]
     fn metadata_is_forbidden_and_internal_needs_opt_in() {

@@ -84,6 +84,9 @@ pub fn describe_error(error: &ureq::Error) -> String {
         ureq::Error::ConnectProxyFailed(reason) => format!("the proxy refused: {reason}"),
         ureq::Error::Protocol(_) => "invalid HTTP response".into(),
         ureq::Error::BodyExceedsLimit(limit) => format!("the response exceeds {} MiB", limit >> 20),
+        ureq::Error::BadUri(_) | ureq::Error::Http(_) => "invalid URL".into(),
+        ureq::Error::RequireHttpsOnly(_) => "a redirect leads to a URL without HTTPS".into(),
+        ureq::Error::TooManyRedirects => "too many redirects".into(),
         _ => "connection failed".into(),
     }
 }

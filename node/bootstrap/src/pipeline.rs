@@ -563,6 +563,7 @@ fn subscriptions(
         rollout: Arc::clone(&running.rollout),
         archive: Arc::clone(archive),
         data: config.data.clone(),
+        is_edge: config.uplink.is_some(),
     });
 
     running.monitor.register_weak(&subscriptions);

@@ -48,8 +48,8 @@ fn default_share() -> f64 {
 /// An invalid setting in `[traces]`.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum TracesConfigError {
-    #[error("invalid URL {url:?}: expected http://HOST:4318")]
-    Endpoint { url: String },
+    #[error("invalid `endpoint`: expected http://HOST:4318")]
+    Endpoint,
     #[error("`share` (sampling ratio) must be 0 to 1, not {share}")]
     Share { share: f64 },
     #[error(
@@ -65,7 +65,7 @@ impl TracesConfig {
         let rest =
             ["http://", "https://"].iter().find_map(|scheme| self.endpoint.strip_prefix(scheme));
         if rest.is_none_or(str::is_empty) {
-            return Err(TracesConfigError::Endpoint { url: self.endpoint.clone() });
+            return Err(TracesConfigError::Endpoint);
         }
 
         let authority = rest.and_then(|rest| rest.split('/').next()).unwrap_or_default();

@@ -4,6 +4,7 @@ use crate::output_file::{Kind, OutputFile};
 use crate::paths;
 use anyhow::{Context, Result, ensure};
 use formatting::visible;
+use host::address::redact_url;
 use host::paths::state_dir;
 use packs::archive::{Files, MAX_BYTES, Pack, check_path};
 use packs::index::{self, Index, check_listed, join};
@@ -35,12 +36,16 @@ fn read(location: &str) -> Result<Vec<u8>> {
 }
 
 fn fetch_pack(location: &str) -> Result<Pack> {
-    read(location).and_then(|bytes| Ok(Pack::decode(&bytes)?)).with_context(|| visible(location))
+    read(location)
+        .and_then(|bytes| Ok(Pack::decode(&bytes)?))
+        .with_context(|| visible(&redact_url(location)))
 }
 
 pub fn fetch_index(location: &str) -> Result<Index> {
     let file = join(location, index::FILE);
-    read(&file).and_then(|bytes| Ok(Index::parse(&bytes)?)).with_context(|| visible(&file))
+    read(&file)
+        .and_then(|bytes| Ok(Index::parse(&bytes)?))
+        .with_context(|| visible(&redact_url(&file)))
 }
 
 /// Downloads the version of a pack that its origin has now.
@@ -100,5 +105,5 @@ pub fn open_installed(dir: Option<PathBuf>) -> Result<Installed> {
 
 pub fn save_installed(installed: &Installed, dir: &Path) -> Result<()> {
     host::files::create_private_dir(dir)?;
-    Ok(host::files::write(&dir.join(PACKS), &installed.to_json())?)
+    Ok(host::files::write_private(&dir.join(PACKS), &installed.to_json())?)
 }

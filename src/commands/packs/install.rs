@@ -6,10 +6,10 @@
 
 use super::files::{fetch, open_installed, save_installed};
 use crate::backend::{Backend, BackendArgs};
-use crate::commands::rules::RuleStore;
+use crate::commands::rules::{RuleStore, stored_urls};
 use crate::documents::{Adoption, edit_documents, with_documents};
 use admin::{ClusterClient, PublishedPlaybook};
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use formatting::visible;
 use host::paths::state_dir;
 use packs::archive::{PLAYBOOKS_DIR, Pack};
@@ -17,6 +17,7 @@ use packs::installed::{Content, Installed, Origin, rule_source};
 use pipeline::adapters::documents::{PACKS, RULES};
 use pipeline::adapters::parsers::{PARSERS, ParserStore};
 use std::path::Path;
+use subscriptions::source_urls::SourceUrls;
 use vault::signing::PublicKey;
 
 fn select(store: &BackendArgs) -> Result<Backend> {
@@ -41,15 +42,24 @@ pub fn add(
 pub fn update(names: &[String], store: &BackendArgs) -> Result<()> {
     let backend = select(store)?;
     let installed = with_documents(&backend, &[PACKS], open_installed)?;
-    let names =
-        if names.is_empty() { installed.packs.keys().collect() } else { Vec::from_iter(names) };
-    if names.is_empty() {
+    let urls = stored_urls(&backend)?;
+    if installed.packs.is_empty() {
         println!("no packs; see `watchfire packs add`");
+    }
+
+    let mut names = Vec::from_iter(names);
+    if names.is_empty() {
+        for (name, pack) in &installed.packs {
+            match urls.resolve(PACKS, name, pack.origin.location()) {
+                Some(_) => names.push(name),
+                None => println!("skipped {}, which comes from a subscription", visible(name)),
+            }
+        }
     }
 
     let mut failed = Vec::new();
     for name in names {
-        if let Err(error) = update_pack(&backend, &installed, name) {
+        if let Err(error) = update_pack(&backend, &installed, &urls, name) {
             eprintln!("watchfire: {error:#}");
             failed.push(visible(name));
         }
@@ -59,9 +69,20 @@ pub fn update(names: &[String], store: &BackendArgs) -> Result<()> {
 }
 
 /// Installs the version that a pack's origin has now, unless it is older or another pack.
-fn update_pack(backend: &Backend, installed: &Installed, name: &str) -> Result<()> {
+fn update_pack(
+    backend: &Backend,
+    installed: &Installed,
+    urls: &SourceUrls,
+    name: &str,
+) -> Result<()> {
     let old = installed.get(name)?;
-    let pack = fetch(&old.origin, name)?;
+    let Some(location) = urls.resolve(PACKS, name, old.origin.location()) else {
+        bail!("{name} comes from a subscription; use `watchfire subscriptions refresh {name}`");
+    };
+    let mut origin = old.origin.clone();
+    location.clone_into(origin.location_mut());
+
+    let pack = fetch(&origin, name)?;
     old.check_update(&pack)?;
     install(backend, &pack, old.origin.clone(), None)
 }

@@ -12,7 +12,9 @@ use admin::rules::{RuleSource, RuleStore, RuleText, RuleTexts};
 use anyhow::{Context, Result, bail};
 use clap::Args;
 use formatting::plural;
+use host::address::redact_url;
 use parsers::Parsers;
+use pipeline::adapters::documents::RULES;
 use pipeline::adapters::parsers::PARSERS;
 use rules::RuleSet;
 use std::path::{Path, PathBuf};
@@ -83,7 +85,8 @@ pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<bool> {
     let mut store = RuleStore::open(state)?;
     let name = match &args.name {
         Some(name) => name.clone(),
-        None => default_name(&args.source).context("specify a name for the source with --name")?,
+        None => RuleSource::default_name(&args.source)
+            .context("specify a name for the source with --name")?,
     };
     if store.sources.contains_key(&name) {
         bail!("source {name} already exists; reload it with `watchfire rules update {name}`");
@@ -105,10 +108,11 @@ pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<bool> {
         if is_sigmahq {
             SIGMAHQ_LICENSE.to_owned()
         } else {
-            format!("as stated by {}", args.source)
+            RuleSource::default_license(&args.source)
         }
     };
-    let source = read_source(&from, &args.license.clone().unwrap_or_else(stated))?;
+    let files = super::source::read(&from)?;
+    let source = RuleSource::new(from, args.license.clone().unwrap_or_else(stated), files);
     let is_loaded = check_source(&name, &source, parsers)?;
     store.sources.insert(name, source);
     store.save()?;
@@ -120,17 +124,6 @@ fn load_parsers(store: &BackendArgs) -> Result<Parsers> {
     store.read(PARSERS, |dir| ParserArgs::default().load(dir))
 }
 
-fn read_source(from: &str, license: &str) -> Result<RuleSource> {
-    Ok(RuleSource::new(from.into(), license.into(), super::source::read(from)?))
-}
-
-/// Returns the last segment of a path or URL, without its extension.
-fn default_name(source: &str) -> Option<String> {
-    let last = source.trim_end_matches('/').rsplit('/').next()?;
-    let stem = Path::new(last).file_stem()?.to_str()?;
-    (!matches!(stem, "" | "." | "..")).then(|| stem.to_owned())
-}
-
 /// Prints the number of rules in a source and any problems. Returns whether all rules load, and
 /// fails if none does.
 fn check_source(name: &str, source: &RuleSource, parsers: Parsers) -> Result<bool> {
@@ -140,11 +133,11 @@ fn check_source(name: &str, source: &RuleSource, parsers: Parsers) -> Result<boo
     let set = set.with_parsers(parsers);
     let rules = set.rules().count();
     if rules == 0 {
-        bail!("{}: no usable rules", source.from);
+        bail!("{}: no usable rules", redact_url(&source.from));
     }
 
     let unread: usize = set.unsupported_sources(|_| true).iter().map(|(_, rules)| rules).sum();
-    println!("{name}: {} from {}", plural(rules as u64, "rule", "rules"), source.from);
+    println!("{name}: {} from {}", plural(rules as u64, "rule", "rules"), redact_url(&source.from));
     if unread > 0 {
         println!("  {unread} of them use unsupported log sources and can never fire");
     }
@@ -162,6 +155,7 @@ pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<bool> {
     }
 
     let parsers = load_parsers(&args.store)?;
+    let urls = super::stored_urls(&crate::runtime()?.block_on(args.store.select(None)))?;
     let all: Vec<String> = store.sources.keys().cloned().collect();
     let mut is_loaded = true;
     for name in all.iter().filter(|name| args.names.is_empty() || args.names.contains(name)) {
@@ -171,7 +165,11 @@ pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<bool> {
             continue;
         }
         let unchanged = || format!("{name} was not updated");
-        let mut new = read_source(&old.from, &old.license).with_context(unchanged)?;
+        let Some(from) = urls.resolve(RULES, name, &old.from) else {
+            bail!("the URL of {name} is not stored; remove the source and add it again");
+        };
+        let files = super::source::read(from).with_context(unchanged)?;
+        let mut new = RuleSource::new(old.from.clone(), old.license.clone(), files);
         is_loaded &= check_source(name, &new, parsers.clone()).with_context(unchanged)?;
         for title in new.keep_working_rules(old) {
             println!("  {title} keeps its earlier version, because the new one does not load");

@@ -1,26 +1,37 @@
 //! Reads rules from a directory, a zip archive such as a SigmaHQ release, or an HTTPS URL.
 
 use super::cases::is_case_file;
+use crate::backend::Backend;
 use crate::paths;
+use admin::ClusterClient;
 use admin::rules::published::{
-    MAX_ARCHIVE_BYTES, RuleFiles, ZIP_MAGIC, keep_active, read_archive, read_download,
+    MAX_ARCHIVE_BYTES, RuleFiles, ZIP_MAGIC, download_name, keep_active, read_archive,
+    read_download,
 };
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, anyhow, bail};
+use host::address::redact_url;
 use host::http;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use subscriptions::source_urls::SourceUrls;
 
 const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Maximum redirects. Release downloads use one or two.
 const MAX_REDIRECTS: u32 = 5;
 
+/// Returns the URLs that a cluster stores apart from its rules and packs. A local state has none.
+pub fn stored_urls(backend: &Backend) -> Result<SourceUrls> {
+    let Backend::Cluster(config) = backend else { return Ok(SourceUrls::default()) };
+    Ok(crate::runtime()?.block_on(ClusterClient::open(config)?.source_urls())?)
+}
+
 /// Returns the text of every rule file, keyed by its path within the source.
 pub fn read(from: &str) -> Result<RuleFiles> {
     let files = if let Some((scheme, _)) = from.split_once("://") {
         if scheme != "https" {
-            bail!("{from}: only https URLs are supported");
+            bail!("{}: only https URLs are supported", redact_url(from));
         }
         read_url(from)?
     } else if Path::new(from).is_dir() {
@@ -29,7 +40,7 @@ pub fn read(from: &str) -> Result<RuleFiles> {
         read_file(from)?
     };
 
-    keep_active(files).with_context(|| from.to_owned())
+    keep_active(files).with_context(|| redact_url(from))
 }
 
 /// Returns the name and text of each rule file in `paths`.
@@ -53,8 +64,8 @@ pub fn is_rule_file(name: &str, text: &str, paths: &[PathBuf]) -> bool {
 
 /// Downloads a zip archive or a single rule file.
 fn read_url(url: &str) -> Result<RuleFiles> {
-    let read = |bytes| Ok(read_download(bytes, &last_segment(url))?);
-    fetch(url).and_then(read).with_context(|| url.to_owned())
+    let read = |bytes| Ok(read_download(bytes, download_name(url))?);
+    fetch(url).and_then(read).with_context(|| redact_url(url))
 }
 
 fn read_dir(dir: &str) -> Result<RuleFiles> {
@@ -83,7 +94,8 @@ fn last_segment(location: &str) -> String {
 pub fn fetch(url: &str) -> Result<Vec<u8>> {
     let options = http::ClientOptions::new(DOWNLOAD_TIMEOUT);
     let agent = http::ClientOptions { redirects: MAX_REDIRECTS, ..options }.build();
-    let mut response = agent?.get(url).call()?;
+    let mut response =
+        agent?.get(url).call().map_err(|error| anyhow!(http::describe_error(&error)))?;
     if !response.status().is_success() {
         bail!("the server returned HTTP {}", response.status());
     }

@@ -12,7 +12,7 @@ use crate::control_log::is_key_flag;
 use crate::control_log::settings::{FEDERATED_FLAG, HIGH_PRIORITY_FLAG, OVERFLOW_FLAG_PREFIX};
 use crate::control_log::{
     CHANNEL_FLAG_PREFIX, COLLECTOR_PREFIX, Hash, INTERNAL_NETWORKS_FLAG, PACKS_DOCUMENT,
-    PARSERS_DOCUMENT, RETENTION_FLAG, SUBSCRIPTION_PREFIX,
+    PARSERS_DOCUMENT, RETENTION_FLAG, SOURCE_URLS_DOCUMENT, SUBSCRIPTION_PREFIX,
 };
 use crate::model_switch::ModelScope;
 use crate::roles::Role;
@@ -103,6 +103,7 @@ pub enum Feature {
     LocksEndSessions,
     ReminderEvents,
     QuotedCommands,
+    SourceUrls,
 }
 
 impl Feature {
@@ -162,7 +163,7 @@ impl Feature {
             | Self::LocksEndSessions
             | Self::ReminderEvents
             | Self::Subscriptions => 5,
-            Self::QuotedCommands => 6,
+            Self::QuotedCommands | Self::SourceUrls => 6,
         })
     }
 
@@ -231,6 +232,7 @@ impl fmt::Display for Feature {
             Self::LocksEndSessions => "locks that end sessions",
             Self::ReminderEvents => "webhooks that subscribe to reminders",
             Self::QuotedCommands => "channels that quote commands",
+            Self::SourceUrls => "secret URLs of rules and packs",
             Self::ManyUsers => "more than 256 users",
         })
     }
@@ -266,6 +268,7 @@ pub(super) fn document_feature(name: &str, hash: Option<&Hash>) -> Feature {
     match name {
         PARSERS_DOCUMENT => Feature::Parsers,
         PACKS_DOCUMENT => Feature::Packs,
+        SOURCE_URLS_DOCUMENT => Feature::SourceUrls,
         _ if hash.is_some() && name.starts_with(DOCUMENT_PREFIX) => Feature::Context,
         _ if name.starts_with(COLLECTOR_PREFIX) => Feature::Collectors,
         _ if name.starts_with(SUBSCRIPTION_PREFIX) => Feature::Subscriptions,

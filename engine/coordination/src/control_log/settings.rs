@@ -75,6 +75,9 @@ pub const SUBSCRIPTION_PREFIX: &str = "subscriptions/";
 /// The document that lists the installed content packs.
 pub const PACKS_DOCUMENT: &str = "packs.json";
 
+/// The document with the URLs from which rules and packs are updated.
+pub const SOURCE_URLS_DOCUMENT: &str = "source-urls.json";
+
 /// The committed horizon for the garbage collection of closed findings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct GcFloor {

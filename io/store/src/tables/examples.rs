@@ -116,7 +116,19 @@ fn corrupt(error: impl std::fmt::Display) -> Error {
 }
 
 fn decode(id: FindingId, index: u32, stored: &[u8]) -> Result<Example> {
-    record::open("examples", VERSION, &key_bytes(id, index), stored)
+    let mut example = record::open("examples", VERSION, &key_bytes(id, index), stored)?;
+    hide_source_url(&mut example);
+    Ok(example)
+}
+
+/// Replaces a stored license that quotes the URL of the rule's source, which may have a token. The
+/// text may be truncated within a password, so not even the host is kept.
+pub(super) fn hide_source_url(example: &mut Example) {
+    for (name, value) in example.verdict.rules.iter_mut().flat_map(|hit| &mut hit.fields) {
+        if *name == "license" && value.starts_with("as stated by https://") {
+            *value = "as stated by the rule's publisher".into();
+        }
+    }
 }
 
 /// Returns the examples in the record under `index`, each with its own index.
@@ -131,7 +143,11 @@ pub(crate) fn decode_record(
 
     let packed = record::open_bytes("examples", PACKED_VERSION, &key_bytes(id, PACKED), stored)?;
     let plain = zstd::decode_all(packed).map_err(corrupt)?;
-    codec::decode(VERSION, &plain).map_err(corrupt)
+    let mut examples: Vec<(u32, Example)> = codec::decode(VERSION, &plain).map_err(corrupt)?;
+    for (_, example) in &mut examples {
+        hide_source_url(example);
+    }
+    Ok(examples)
 }
 
 /// Returns a finding's examples with their indices, in order.

@@ -24,7 +24,11 @@ pub(crate) fn remove(txn: &WriteTransaction, finding: FindingId) -> Result<bool>
 }
 
 pub(crate) fn decode(id: u128, stored: &[u8]) -> Result<Label> {
-    record::open("labels", VERSION, &id.to_le_bytes(), stored)
+    let mut label: Label = record::open("labels", VERSION, &id.to_le_bytes(), stored)?;
+    for example in &mut label.examples {
+        super::examples::hide_source_url(example);
+    }
+    Ok(label)
 }
 
 impl StoreView {

@@ -41,6 +41,25 @@ const fn suppressed(last: i64) -> SuppressionCounts {
 }
 
 #[test]
+fn stored_license_does_not_reveal_the_url_of_its_source() {
+    let store = Store::with_backend(SimDisk::new(1).backend()).unwrap();
+    let licenses =
+        ["as stated by https://a.example/rules.zip?token=hunter2", "https://a.example/DRL"];
+    let mut stored = example();
+    stored.verdict.rules[0].fields =
+        Vec::from(licenses.map(|text| ("license".into(), text.into())));
+    let mut commit = one_of_each();
+    let id = commit.examples[0].0;
+    commit.examples = vec![(id, 0, stored)];
+    store.commit(&commit).unwrap();
+
+    let read = store.view().unwrap().examples(id).unwrap().remove(0);
+
+    let shown: Vec<&str> = read.verdict.rules[0].fields.iter().map(|(_, text)| &**text).collect();
+    assert_eq!(shown, ["as stated by the rule's publisher", "https://a.example/DRL"]);
+}
+
+#[test]
 fn exceptions_are_replaced_and_removed_with_their_counts() {
     let disk = SimDisk::new(4);
     let store = Store::with_backend(disk.backend()).unwrap();

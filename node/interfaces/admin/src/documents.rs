@@ -8,14 +8,16 @@ use super::{ClusterClient, CommitOutcome, Error, NodeClient};
 use cluster::transport::Transport;
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::Command;
+use coordination::features::Feature;
 use model_service::rollout::client;
 use model_service::rollout::message::{DocumentView, ModelRequest, ModelResponse};
 use model_service::rollout::parsers::ParserService;
 use parsers::Parsers;
-use pipeline::adapters::documents::{compress, decompress};
+use pipeline::adapters::documents::{SOURCE_URLS, compress, decompress};
 use pipeline::adapters::parsers::ParserStore;
 use std::collections::BTreeMap;
 use std::time::Duration;
+use subscriptions::source_urls::{SourceList, SourceUrls};
 
 /// The number of polls before nodes that have not loaded the documents are reported.
 const MAX_POLLS: usize = 50;
@@ -93,8 +95,59 @@ impl ClusterClient {
     }
 
     /// Distributes a document to all nodes, provided that its current version is
-    /// `expected_version`.
+    /// `expected_version`. The URLs in a list of rules or packs are stored apart, as secrets.
     pub async fn put_document(
+        &self,
+        name: &str,
+        expected_version: Option<u64>,
+        text: &[u8],
+    ) -> Result<(), Error> {
+        let Some(mut list) = SourceList::parse(name, text) else {
+            return self.upload_document(name, expected_version, text).await;
+        };
+        let taken = list.take_urls();
+        let (urls_version, mut urls) = self.versioned_source_urls().await?;
+
+        // In both orders, an interruption leaves no entry without its URL.
+        if taken.is_empty() {
+            self.upload_document(name, expected_version, text).await?;
+            if urls.prune(&list) {
+                // The change has been made, and the next one repeats a failed cleanup.
+                let _ = self.upload_document(SOURCE_URLS, urls_version, &urls.into_json()).await;
+            }
+            Ok(())
+        } else if self.supports(Feature::SourceUrls).await? {
+            urls.extend(&list, taken);
+            self.upload_document(SOURCE_URLS, urls_version, &urls.into_json()).await?;
+            self.upload_document(name, expected_version, &list.into_json()).await
+        } else {
+            // The nodes move the URLs after the last one has been upgraded.
+            self.upload_document(name, expected_version, text).await
+        }
+    }
+
+    /// Returns the whole URLs of the rules and packs. It needs the permission to change those.
+    pub async fn source_urls(&self) -> Result<SourceUrls, Error> {
+        let (_, urls) = self.versioned_source_urls().await?;
+        Ok(urls)
+    }
+
+    async fn versioned_source_urls(&self) -> Result<(Option<u64>, SourceUrls), Error> {
+        let Some(view) = self.documents().await?.remove(SOURCE_URLS) else {
+            return Ok((None, SourceUrls::default()));
+        };
+        let urls = SourceUrls::from_json(&self.document(&view).await?);
+        Ok((Some(view.version), urls.map_err(|error| Error::Unexpected(error.to_string()))?))
+    }
+
+    /// Returns `false` if a reachable member lacks `feature`.
+    async fn supports(&self, feature: Feature) -> Result<bool, Error> {
+        let members = self.member_statuses().await?;
+        let mut levels = members.values().flatten().filter_map(|member| member.feature_level);
+        Ok(levels.all(|level| level >= feature.level()))
+    }
+
+    async fn upload_document(
         &self,
         name: &str,
         expected_version: Option<u64>,

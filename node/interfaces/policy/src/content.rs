@@ -35,7 +35,7 @@ pub fn rule_files(store: &RuleStore) -> Files {
     files
 }
 
-/// Returns a license unless it is a default. That of `rules add` quotes the source's location.
+/// Returns a license unless it is a default. That of `rules add` names the source's host or path.
 pub fn stated_license(license: &str) -> Option<&str> {
     let license = license.trim();
     (license != NO_LICENSE && !license.starts_with("as stated by ")).then_some(license)

@@ -3,6 +3,7 @@
 
 use actors::losses::{Loss, Losses};
 use async_trait::async_trait;
+use host::address::url_host;
 use host::http;
 use opentelemetry::KeyValue;
 use opentelemetry_http::{Bytes, HttpClient, HttpError, Request, Response};
@@ -40,13 +41,14 @@ fn otlp_exporter(endpoint: &str, losses: Losses) -> Result<SpanExporter, String>
     let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
     let agent =
         http::ClientOptions::new(EXPORT_TIMEOUT).build().map_err(|error| error.to_string())?;
-    let client = Client { agent, url: url.clone(), failing: AtomicBool::default(), losses };
+    let client = Client { agent, host: url_host(&url), failing: AtomicBool::default(), losses };
     SpanExporter::builder()
         .with_http()
         .with_http_client(client)
         .with_endpoint(url)
         .build()
-        .map_err(|error| error.to_string())
+        // The SDK's error quotes the URL.
+        .map_err(|_| "`traces.endpoint` or an OTEL_EXPORTER_OTLP variable is invalid".to_owned())
 }
 
 impl Collector {
@@ -121,7 +123,8 @@ impl trace::SpanExporter for Exporter {
 #[derive(Debug)]
 struct Client {
     agent: ureq::Agent,
-    url: String,
+    /// The only part of the URL that is logged, because the rest may have a password.
+    host: String,
     /// Whether the current outage has been logged.
     failing: AtomicBool,
     losses: Losses,
@@ -136,19 +139,20 @@ impl HttpClient for Client {
         let problem = match &response {
             Ok(response) if response.status().is_success() => None,
             Ok(response) => Some(format!("HTTP status {}", response.status())),
-            Err(error) => Some(error.to_string()),
+            Err(error) => Some(http::describe_error(error)),
         };
         let is_failing = problem.is_some();
         self.losses.record(Loss::TraceExportFailed, u64::from(is_failing));
         let was_failing = self.failing.swap(is_failing, Relaxed);
         if was_failing != is_failing {
             match problem {
-                Some(reason) => tracing::warn!(url = self.url, reason, "trace export failed"),
-                None => tracing::info!(url = self.url, "trace export recovered"),
+                Some(reason) => tracing::warn!(host = self.host, reason, "trace export failed"),
+                None => tracing::info!(host = self.host, "trace export recovered"),
             }
         }
 
-        let (parts, mut body) = response?.into_parts();
+        let (parts, mut body) =
+            response.map_err(|error| http::describe_error(&error))?.into_parts();
         Ok(Response::from_parts(parts, body.read_to_vec()?.into()))
     }
 }

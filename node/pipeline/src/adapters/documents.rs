@@ -4,7 +4,7 @@
 //!
 //! The `sealed` functions are file operations that apply the node's encryption at rest.
 
-pub use coordination::control_log::PACKS_DOCUMENT as PACKS;
+pub use coordination::control_log::{PACKS_DOCUMENT as PACKS, SOURCE_URLS_DOCUMENT as SOURCE_URLS};
 
 use super::parsers::PARSERS;
 use cluster::BoxFuture;
@@ -127,11 +127,11 @@ pub fn is_valid_name(name: &str) -> bool {
     [RULES, PARSERS, PACKS].contains(&name) || list.is_some_and(super::indicators::is_valid_name)
 }
 
-/// Returns whether a document holds secrets that only nodes may read: the response integrations, or
-/// an item of a [`PrivateDirectory`]. These are never loaded as rules.
+/// Returns whether a document holds secrets: the response integrations, the URLs of rules and
+/// packs, or an item of a [`PrivateDirectory`]. These are never loaded as rules.
 pub fn is_private(name: &str) -> bool {
     [CHANNELS, COLLECTORS, SUBSCRIPTIONS].iter().any(|directory| directory.item(name).is_some())
-        || name == RESPONSE_CONFIG
+        || [RESPONSE_CONFIG, SOURCE_URLS].contains(&name)
 }
 
 pub fn compress(text: &[u8]) -> Vec<u8> {

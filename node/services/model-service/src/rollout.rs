@@ -59,7 +59,7 @@ use models::bundle::Bundle;
 use models::calibration::Budget;
 use observability::control_log::ControlLogUsage;
 use observability::{Backlog, Reporter};
-use pipeline::adapters::documents::{DocumentOwner, is_private};
+use pipeline::adapters::documents::{DocumentOwner, SOURCE_URLS, is_private};
 use shadow::Shadowing;
 use signatures::Provenance;
 use std::collections::BTreeMap;
@@ -343,8 +343,11 @@ impl rpc::Service for Rollout {
             match &request {
                 ModelRequest::Has(hash) | ModelRequest::Chunk { hash, .. } => {
                     // Private documents hold secrets, so only nodes get them, on the bulk lane.
+                    // Those who update rules and packs download them, and so need their URLs.
+                    let can_update = can_write(Resource::Playbooks).is_ok();
                     let is_readable = |log: &ControlLog| {
-                        document_names(log, hash).any(|name| !is_private(name))
+                        document_names(log, hash)
+                            .any(|name| !is_private(name) || (can_update && name == SOURCE_URLS))
                             || (can_write(Resource::Bundles).is_ok() && is_bundle(log, hash))
                     };
                     if core.deps.view.read(is_readable) != Some(true) {

@@ -23,11 +23,14 @@ impl Default for Index {
     }
 }
 
-/// Returns the location of a file in an index, which users may also name by its `index.json`.
+/// Returns the location of a file in an index, which users may also name by its `index.json`. The
+/// query of a URL applies to all files.
 pub fn join(index: &str, file: &str) -> String {
+    let query_start = index.find('?').filter(|_| index.contains("://"));
+    let (index, query) = index.split_at(query_start.unwrap_or(index.len()));
     match index.strip_suffix(FILE) {
-        Some(dir) => format!("{dir}{file}"),
-        None => format!("{}/{file}", index.trim_end_matches('/')),
+        Some(dir) => format!("{dir}{file}{query}"),
+        None => format!("{}/{file}{query}", index.trim_end_matches('/')),
     }
 }
 

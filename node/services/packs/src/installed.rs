@@ -22,6 +22,19 @@ pub enum Origin {
     Index(String),
 }
 
+impl Origin {
+    /// Returns the path or URL, which is redacted in a cluster.
+    pub fn location(&self) -> &str {
+        let (Self::File(location) | Self::Index(location)) = self;
+        location
+    }
+
+    pub const fn location_mut(&mut self) -> &mut String {
+        let (Self::File(location) | Self::Index(location)) = self;
+        location
+    }
+}
+
 /// The record of one installed pack.
 #[derive(Serialize, Deserialize)]
 pub struct InstalledPack {

@@ -45,6 +45,14 @@ pub fn is_yaml(path: &Path) -> bool {
     extension.eq_ignore_ascii_case("yml") || extension.eq_ignore_ascii_case("yaml")
 }
 
+/// Returns the name for a download. The last segment of its URL may be a token, so it is used only
+/// if it names a rule file or an archive.
+pub fn download_name(url: &str) -> &str {
+    let path = url.split(['?', '#']).next().unwrap_or_default();
+    let name = path.rsplit('/').next().unwrap_or_default();
+    if is_yaml(Path::new(name)) || name.ends_with(".zip") { name } else { "rules.yml" }
+}
+
 /// Reads a zip archive, or else a single file, which is given the name `file_name`.
 pub fn read_download(bytes: Vec<u8>, file_name: &str) -> Result<RuleFiles, PublishedError> {
     if bytes.starts_with(&ZIP_MAGIC) {

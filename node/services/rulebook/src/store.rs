@@ -2,18 +2,23 @@
 //! distributes the same file as a document.
 
 use super::documents::apply_edits;
+use super::published::download_name;
+use host::address::{is_redacted, url_host};
 use host::files::{self, Error};
 use pipeline::adapters::documents::RULES;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::ErrorKind;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// File format version. A release that supports only an older version must not modify the file.
 const FORMAT_VERSION: u32 = 2;
 
 /// The version of a file without edits, which older releases can still use.
 const UNEDITED_FORMAT_VERSION: u32 = 1;
+
+/// Precedes the location in the license of a source that was added without one.
+const STATED_BY: &str = "as stated by ";
 
 /// The reason why the stored rules cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -41,8 +46,8 @@ pub struct RuleStore {
 /// The rules fetched from one source.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct RuleSource {
-    /// A directory, an archive or a URL.
-    /// It is empty for a rule that was added through the API.
+    /// A directory, an archive or a URL, which is redacted in a cluster. It is empty for a rule
+    /// that was added through the API.
     pub from: String,
     /// The license for rules that do not specify one.
     pub license: String,
@@ -65,6 +70,42 @@ pub type RuleTexts<'t> = BTreeMap<String, RuleText<'t>>;
 impl RuleSource {
     pub fn new(from: String, license: String, files: BTreeMap<String, String>) -> Self {
         Self { from, license, files, is_subscribed: false }
+    }
+
+    /// Returns the license of a source that is added without one. Findings quote it, so it has only
+    /// the host of a URL.
+    pub fn default_license(location: &str) -> String {
+        let publisher = if location.contains("://") { url_host(location) } else { location.into() };
+        format!("{STATED_BY}{publisher}")
+    }
+
+    /// Returns the name of a source that is added without one: that of its directory or file.
+    pub fn default_name(location: &str) -> Option<String> {
+        let file = if location.contains("://") { download_name(location) } else { location };
+        let last = file.trim_end_matches('/').rsplit('/').next()?;
+        let stem = Path::new(last).file_stem()?.to_str()?;
+        (!matches!(stem, "" | "." | "..")).then(|| stem.to_owned())
+    }
+
+    /// Returns the part of the source's URL after the last slash, unless it is redacted.
+    fn url_tail(&self) -> Option<&str> {
+        let is_url = self.from.contains("://") && !is_redacted(&self.from);
+        self.from.rsplit('/').next().filter(|_| is_url)
+    }
+
+    /// Removes the source's URL from its license and from the name of its file.
+    fn unquote_url(&mut self) {
+        if let Some(location) = self.license.strip_prefix(STATED_BY)
+            && location.starts_with("https://")
+        {
+            self.license = Self::default_license(location);
+        }
+
+        if let Some(tail) = self.url_tail().map(str::to_owned)
+            && let Some(text) = self.files.remove(&tail)
+        {
+            self.files.insert(download_name(&self.from).to_owned(), text);
+        }
     }
 
     /// Splits the files into YAML documents, and reads the `title:` and `id:` lines of each.
@@ -125,11 +166,33 @@ impl RuleStore {
     }
 
     pub fn from_json(json: &[u8]) -> Result<Self, RuleStoreError> {
-        let stored: Self = serde_json::from_slice(json).map_err(RuleStoreError::Corrupt)?;
+        let mut stored: Self = serde_json::from_slice(json).map_err(RuleStoreError::Corrupt)?;
         if stored.format > FORMAT_VERSION {
             return Err(RuleStoreError::NewerFormat);
         }
+        stored.unquote_urls();
         Ok(stored)
+    }
+
+    /// Removes the sources' URLs from all that viewers and findings show.
+    fn unquote_urls(&mut self) {
+        let mut misnamed = Vec::new();
+        for (name, source) in &mut self.sources {
+            source.unquote_url();
+            let is_from_url = source.url_tail().is_some_and(|tail| tail.starts_with(name.as_str()));
+            if is_from_url && name.contains(['?', '=']) {
+                misnamed.push(name.clone());
+            }
+        }
+
+        for name in misnamed {
+            let Some(source) = self.sources.remove(&name) else { continue };
+            let mut new_name = RuleSource::default_name(&source.from).unwrap_or_default();
+            while self.sources.contains_key(&new_name) {
+                new_name.push('_');
+            }
+            self.sources.insert(new_name, source);
+        }
     }
 
     pub fn into_json(mut self) -> Vec<u8> {
@@ -159,7 +222,7 @@ impl RuleStore {
         true
     }
 
-    /// Writes the store atomically.
+    /// Writes the store atomically, and only for its owner, because a URL may have a token.
     pub fn save(&self) -> Result<(), Error> {
         host::sealed::write(&self.path, &self.clone().into_json(), host::sealed::Content::Data)
     }

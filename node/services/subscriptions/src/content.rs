@@ -8,6 +8,7 @@ use domain::Timestamp;
 use enrichment::{Table, TableSummary};
 use flate2::read::MultiGzDecoder;
 use formatting::{plural, time};
+use host::address::redact_url;
 use indicators::IndicatorValue;
 use packs::archive::{PLAYBOOKS_DIR, Pack};
 use packs::index::{self, Index};
@@ -38,14 +39,14 @@ pub struct Documents {
 }
 
 impl Documents {
-    fn text(&self, name: &str) -> Result<Option<Vec<u8>>> {
+    pub fn text(&self, name: &str) -> Result<Option<Vec<u8>>> {
         let Some(Committed { hash, .. }) = self.committed.get(name) else { return Ok(None) };
         let missing = || RefreshError::document(name, "this node has not received it yet");
         self.store.text(name, hash).ok_or_else(missing).map(Some)
     }
 
     /// Parses a document, or returns the default if there is none.
-    fn parse<T: Default, E: ToString>(
+    pub fn parse<T: Default, E: ToString>(
         &self,
         name: &str,
         parse: fn(&[u8]) -> std::result::Result<T, E>,
@@ -55,7 +56,7 @@ impl Documents {
     }
 
     /// Returns the change that gives a document this text, unless it has it.
-    fn change(&self, name: &str, text: Vec<u8>) -> Result<Option<Change>> {
+    pub fn change(&self, name: &str, text: Vec<u8>) -> Result<Option<Change>> {
         let expected = self.committed.get(name).map(|own| own.version);
         let is_same = self.text(name)?.is_some_and(|old| old == text);
         Ok((!is_same).then(|| Change { document: name.to_owned(), expected, text }))
@@ -237,23 +238,22 @@ impl Refresh {
     fn download_pack(&self) -> Result<(Pack, Origin)> {
         let name = &self.config.name;
         let fetch = |url: &str| self.download(url, packs::archive::MAX_BYTES);
-        // Every operator can read the origin, so it omits the query.
-        let location = self.url().split('?').next().unwrap_or_default();
+        // Every user can read the origin.
+        let location = redact_url(self.url());
 
-        if location.ends_with(".tar.gz") {
+        if self.url().split('?').next().unwrap_or_default().ends_with(".tar.gz") {
             let pack = Pack::decode(&fetch(self.url())?)?;
             if pack.manifest.name.to_string() != *name {
                 return Err(RefreshError::OtherPack(pack.manifest.name.to_string()));
             }
-            return Ok((pack, Origin::File(location.to_owned())));
+            return Ok((pack, Origin::File(location)));
         }
 
-        let query = &self.url()[location.len()..];
-        let fetch_file = |file: &str| fetch(&(index::join(location, file) + query));
+        let fetch_file = |file: &str| fetch(&index::join(self.url(), file));
         let index = Index::parse(&fetch_file(index::FILE)?)?;
         let listed = index.latest(name)?;
         let pack = index::check_listed(listed, Pack::decode(&fetch_file(&listed.file_name())?)?)?;
-        Ok((pack, Origin::Index(location.to_owned())))
+        Ok((pack, Origin::Index(location)))
     }
 
     fn context(&self) -> Result<Update> {

@@ -7,6 +7,8 @@
 //!
 //! After a refresh has added indicators, a *look-back* searches the archive for them.
 //!
+//! Rules and packs that an operator updates by hand have URLs too, which are in [`source_urls`].
+//!
 //! Start reading at [`Subscriptions`].
 
 mod adapters;
@@ -17,6 +19,7 @@ mod extent;
 pub mod message;
 mod progress;
 mod service;
+pub mod source_urls;
 
 pub use error::SettingsError;
 pub use service::{ConfigChecker, Subscriptions, SubscriptionsDeps};

@@ -2,12 +2,14 @@
 
 mod actor;
 mod look_back;
+mod url_guard;
 
 use crate::config::SubscriptionConfig;
-use crate::content::{Committed, Documents};
-use crate::error::SettingsError;
+use crate::content::{Change, Committed, Documents};
+use crate::error::{RefreshError, SettingsError};
 use crate::message::{SubscriptionList, SubscriptionRequest, SubscriptionView};
 use crate::progress::Progress;
+use crate::source_urls::SourceUrls;
 use actor::Refresher;
 use actors::mailbox::Inbox;
 use actors::service::Service;
@@ -22,7 +24,7 @@ use ingest::gateway::{self, Gateway};
 use model_service::rollout::Rollout;
 use observability::Reporter;
 use pipeline::adapters::documents::{
-    DocumentOwner, DocumentRejection, DocumentStore, SUBSCRIPTIONS,
+    DocumentOwner, DocumentRejection, DocumentStore, SOURCE_URLS, SUBSCRIPTIONS,
 };
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
@@ -38,6 +40,8 @@ pub struct SubscriptionsDeps {
     pub archive: Arc<Archive>,
     /// This node's data directory.
     pub data: PathBuf,
+    /// Whether this is an edge node, whose rules and packs must stay copies of its cluster's.
+    pub is_edge: bool,
 }
 
 /// A committed subscription.
@@ -98,6 +102,15 @@ impl Subscriptions {
             .collect()
         })?;
         Some(Documents { committed, store: DocumentStore::open(&self.deps.data) })
+    }
+
+    /// Makes the changes in order, until one fails.
+    pub(crate) async fn commit(&self, changes: Vec<Change>, by: &str) -> Result<(), RefreshError> {
+        for Change { document, expected, text } in changes {
+            let put = self.deps.rollout.put_document(document.clone(), expected, &text, by).await;
+            put.map_err(|error| RefreshError::document(&document, error))?;
+        }
+        Ok(())
     }
 
     /// Returns all subscriptions, and updates this node's warnings.
@@ -172,7 +185,7 @@ impl rpc::Service for Subscriptions {
     }
 }
 
-/// Validates a subscription's document before it is committed.
+/// Validates a subscription's document, or that of the sources' URLs, before it is committed.
 pub struct ConfigChecker(pub ControlLogReader);
 
 impl ConfigChecker {
@@ -188,7 +201,7 @@ impl ConfigChecker {
 
 impl DocumentOwner for ConfigChecker {
     fn owns(&self, name: &str) -> bool {
-        SUBSCRIPTIONS.item(name).is_some()
+        SUBSCRIPTIONS.item(name).is_some() || name == SOURCE_URLS
     }
 
     fn prepare<'a>(
@@ -196,7 +209,11 @@ impl DocumentOwner for ConfigChecker {
         name: &'a str,
         text: &'a [u8],
     ) -> BoxFuture<'a, Result<(), DocumentRejection>> {
-        let name = SUBSCRIPTIONS.item(name).unwrap_or(name);
-        Box::pin(async move { self.check(name, text).map_err(DocumentRejection::invalid) })
+        Box::pin(async move {
+            match SUBSCRIPTIONS.item(name) {
+                Some(name) => self.check(name, text).map_err(DocumentRejection::invalid),
+                None => SourceUrls::from_json(text).map(drop).map_err(DocumentRejection::invalid),
+            }
+        })
     }
 }

@@ -3,9 +3,10 @@
 //! It runs on every node, but only the holder of one lease downloads. The others keep their
 //! warnings current. If two nodes overlap, a document's version lets only one of them change it.
 
+use super::url_guard::UrlGuard;
 use super::{Entry, Subscriptions};
 use crate::config::{ContentKind, SubscriptionConfig};
-use crate::content::{Change, Refresh, Update};
+use crate::content::{Refresh, Update};
 use crate::error::RefreshError;
 use crate::progress::Progress;
 use actors::behavior::{Behavior, Context, Handled};
@@ -40,31 +41,34 @@ pub struct RefresherStatus {
 }
 
 /// The actor of one tenant's subscriptions.
-pub struct Refresher(Arc<Subscriptions>);
+pub struct Refresher {
+    subscriptions: Arc<Subscriptions>,
+    url_guard: UrlGuard,
+}
 
 impl Refresher {
-    pub const fn new(subscriptions: Arc<Subscriptions>) -> Self {
-        Self(subscriptions)
+    pub fn new(subscriptions: Arc<Subscriptions>) -> Self {
+        Self { subscriptions, url_guard: UrlGuard::default() }
     }
 
     fn is_owner(&self) -> bool {
-        self.0.deps.cluster.lease_for(DUTY).is_some()
+        self.subscriptions.deps.cluster.lease_for(DUTY).is_some()
     }
 
     async fn round(&self) -> Result<(), gateway::Error> {
-        for Entry { hash, config, .. } in self.0.entries() {
+        for Entry { hash, config, .. } in self.subscriptions.entries() {
             if let Some(Ok(config)) = config
                 && self.is_owner()
             {
                 self.advance(&config, &hash).await?;
             }
         }
-        self.0.list().await.map(drop)
+        self.subscriptions.list().await.map(drop)
     }
 
     /// Refreshes a subscription or searches for its new indicators, if either is due.
     async fn advance(&self, config: &SubscriptionConfig, hash: &str) -> Result<(), gateway::Error> {
-        let registers = self.0.deps.gateway.registers()?;
+        let registers = self.subscriptions.deps.gateway.registers()?;
         let (mut progress, trigger) = Progress::load(&registers, &config.name, hash).await?;
 
         if progress.trigger != trigger || wall() >= progress.next_refresh(&config.spec) {
@@ -75,7 +79,7 @@ impl Refresher {
         } else if let ContentKind::Indicators { look_back_days: days @ 1.. } = config.spec.kind
             && progress.look_back.is_due(wall())
         {
-            progress.look_back.search(&self.0.deps, config, days).await;
+            progress.look_back.search(&self.subscriptions.deps, config, days).await;
         } else {
             return Ok(());
         }
@@ -87,13 +91,13 @@ impl Refresher {
         config: &SubscriptionConfig,
         is_forced: bool,
     ) -> Result<Update, RefreshError> {
-        let deps = &self.0.deps;
+        let deps = &self.subscriptions.deps;
         // A provider can withdraw the permission at any time.
         config.spec.check_host_access(deps.log.has_host_access())?;
 
         let refresh = Refresh {
             config: config.clone(),
-            documents: self.0.documents().ok_or(RefreshError::Interrupted)?,
+            documents: self.subscriptions.documents().ok_or(RefreshError::Interrupted)?,
             limit: deps.log.tenant().map_or(MAX_BYTES, |_| MAX_TENANT_BYTES),
             now: wall(),
             is_forced,
@@ -101,13 +105,7 @@ impl Refresher {
         let update = platform::task::spawn_detached(move || refresh.run()).await;
         let mut update = update.map_err(|_| RefreshError::Interrupted)??;
 
-        for Change { document, expected, text } in update.changes.drain(..) {
-            let put = deps
-                .rollout
-                .put_document(document.clone(), expected, &text, &config.author())
-                .await;
-            put.map_err(|error| RefreshError::document(&document, error))?;
-        }
+        self.subscriptions.commit(std::mem::take(&mut update.changes), &config.author()).await?;
         // Playbooks act on other systems, so activating them is left to an operator.
         for playbook in update.playbooks.drain(..) {
             let published = deps.rollout.publish(playbook.into_bytes()).await;
@@ -149,6 +147,9 @@ impl Behavior for Refresher {
     }
 
     async fn handle(&mut self, _: Tick, cx: &mut Context<Tick>) -> Handled {
+        if self.is_owner() {
+            self.url_guard.check(&self.subscriptions).await;
+        }
         if let Err(error) = self.round().await {
             // Health reports the lost quorum, and the next round tries again.
             tracing::debug!(%error, "cannot read or store the state of the subscriptions");

@@ -126,7 +126,7 @@ impl ApiClient {
                     self.current.store(index, Relaxed);
                     return Ok(response);
                 }
-                Err(error) => errors.push(format!("{url}: {error}")),
+                Err(error) => errors.push(format!("{}: {error}", host::address::url_host(url))),
             }
         }
         Err(ClientError::NoNodeAccepted(errors))
