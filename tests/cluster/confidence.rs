@@ -4,7 +4,7 @@
 use crate::support::cluster::Cluster;
 use crate::support::conn::Conn;
 use crate::support::http::value;
-use crate::support::logs::{failure, log_cleared, sshd};
+use crate::support::logs::log_cleared;
 use crate::support::mock::MockService;
 use crate::support::queries::{findings, items};
 use serde_json::{Value, json};
@@ -106,23 +106,6 @@ fn label_counts_for_each_model_that_flagged_the_finding() {
 }
 
 #[test]
-fn guessed_account_without_a_baseline_has_the_risk_of_its_level() {
-    let cluster = Cluster::start();
-    let mut events: Vec<_> = (0..60).map(|second| failure(second, "198.51.100.7")).collect();
-    events.push(sshd(61, "web1", "Accepted password for root from 198.51.100.7"));
-
-    let request = json!({ "userId": "root", "events": events });
-    let (_, response) = cluster.request(0, "POST /api/threat/analyze-behavior", &request);
-    cluster.settle();
-
-    for account in [&response["user"], &cluster.get(1, "/api/v1/accounts/root")] {
-        assert_eq!(account["riskLevel"], "critical", "{account}");
-        assert_eq!(account["risk"], 12.0);
-        assert_eq!(account["profileDeviation"], 0.0);
-    }
-}
-
-#[test]
 fn account_has_the_same_score_and_level_in_all_routes() {
     let cluster = Cluster::start();
     let logon = |success: bool| {
@@ -143,5 +126,6 @@ fn account_has_the_same_score_and_level_in_all_routes() {
     assert!(entity["score"].as_f64() > Some(0.0), "{entity}");
     for account in [analyze(&[]), cluster.get(1, "/api/v1/accounts/ann")] {
         assert_eq!((&account["score"], &account["level"]), (&entity["score"], &entity["level"]));
+        assert_eq!((&account["risk"], &account["riskLevel"]), (&entity["score"], &entity["level"]));
     }
 }

@@ -25,10 +25,10 @@ def check_analysis(cluster):
     behavior = "/api/threat/analyze-behavior"
     usual = cluster.call("POST", behavior, {"userId": "ann", "events": [logon(day) for day in range(6, 30)]})["user"]
     odd = cluster.call("POST", behavior, {"userId": "ann", "events": [logon(30, "10.9.9.9", "vault1")]})
-    assert odd["results"][0]["deviation"]["newHost"] and odd["user"]["risk"] > usual["risk"]
+    assert odd["results"][0]["deviation"]["newHost"] and odd["user"]["profileDeviation"] > usual["profileDeviation"]
     until("another node has the profile", lambda: (
         cluster.call("POST", behavior, {"userId": "ann"}, node=1)["user"]["profile"] or {}).get("logons") == 25)
-    assert cluster.call("GET", "/api/v1/accounts/root")["riskLevel"] != "low"
+    assert cluster.call("GET", "/api/v1/accounts/root")["threats"]
 
     for invalid, field in [({"userId": 42}, "string"), ({"userId": "a" * 300}, "userId"), ({"user": "ann"}, "`user`")]:
         status, _, problem = cluster.request("POST", behavior, {"events": [logon(6)]} | invalid)

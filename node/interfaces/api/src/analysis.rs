@@ -16,8 +16,8 @@ use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::Permission;
 use datapath::analytics::inspection::{MAX_SCORED_EVENTS, ScoredEvent};
 use datapath::protocol::message::Durability;
-use domain::{EventClass, Severity, Timestamp};
-use features::account::{AccountProfile, RiskLevel};
+use domain::{EventClass, Timestamp};
+use features::account::AccountProfile;
 use http_server::stream_filter::ChannelType;
 use incident_service::RiskQuery;
 use incidents::Snapshot;
@@ -167,13 +167,12 @@ struct AccountAssessment {
     score: Option<f64>,
     /// The level of `score`, as in that route: `low`, `medium` from 25, or `high` from 60.
     level: Option<&'static str>,
-    /// The level of `risk`: `low`, `medium` from 3, `high` from 6 or `critical` from 12. Prefer
-    /// `level`, which agrees with the console and the other routes.
+    /// The same as `level`.
     #[schema(deprecated)]
-    risk_level: &'static str,
-    /// `profileDeviation`, raised to the level of the most severe finding. Prefer `score`.
+    risk_level: Option<&'static str>,
+    /// The same as `score`.
     #[schema(deprecated)]
-    risk: f32,
+    risk: Option<f64>,
     /// The deviation from the profile that recent logons have accumulated. It halves every day.
     profile_deviation: f32,
     /// The profile, up to ten seconds old. Null if the account has not logged on, or if the
@@ -190,16 +189,6 @@ const fn includes_class(kind: ChannelType, event: &ScoredEvent) -> bool {
         ChannelType::Behavior => event.user_id.is_some(),
         ChannelType::Network => matches!(event.class, Flow | Http | Dns | Tls),
         ChannelType::Threat | ChannelType::Custom => true,
-    }
-}
-
-/// Returns the lowest risk whose level matches the severity of a finding.
-pub const fn minimum_risk(severity: Severity) -> f32 {
-    match severity {
-        Severity::Critical => 12.0,
-        Severity::High => 6.0,
-        Severity::Medium => 3.0,
-        _ => 0.0,
     }
 }
 
@@ -346,26 +335,23 @@ impl ApiState {
         let is_own = |event: &&ScoredEvent| {
             event.user_id.as_ref().is_some_and(|user| user.eq_ignore_ascii_case(&user_id))
         };
-        let own = events.iter().filter(is_own);
         // The stored profile can be ten seconds old, so the submitted events may show a higher
         // risk.
-        let risks = own.clone().filter_map(|event| Some(event.deviation.as_ref()?.risk));
+        let risks =
+            events.iter().filter(is_own).filter_map(|event| Some(event.deviation.as_ref()?.risk));
         let profile_deviation =
             risks.fold(profile.as_ref().map_or(0.0, |profile| profile.risk(self.wall())), f32::max);
 
-        let severities = records.iter().map(ReplicatedFinding::effective_severity);
-        let severities = severities.chain(own.filter_map(|event| event.severity));
-        let risk = severities.map(minimum_risk).fold(profile_deviation, f32::max);
-
-        let risk_level = RiskLevel::from_risk(risk).name();
         let findings = records.iter().map(FindingView::from).collect();
         let entity = if can_read { self.account_risk(&user_id).await? } else { None };
+        let score = entity.as_ref().map(|entity| entity.score);
+        let level = entity.map(|entity| entity.level().name());
         Ok(AccountAssessment {
             user_id,
-            score: entity.as_ref().map(|entity| entity.score),
-            level: entity.map(|entity| entity.level().name()),
-            risk_level,
-            risk,
+            score,
+            level,
+            risk_level: level,
+            risk: score,
             profile_deviation,
             profile,
             findings,

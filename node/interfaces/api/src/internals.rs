@@ -1,6 +1,5 @@
 //! The private items that the tests in `tests/it` need. Other crates must not use them.
 
-pub use crate::analysis::minimum_risk;
 pub use crate::oidc::issuer::check_endpoints;
 pub use crate::oidc::signatures::install as install_crypto_provider;
 pub use crate::precision::{LabelsByName, MAX_SERIES};

@@ -2,7 +2,6 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-mod analysis;
 mod issuer;
 mod oidc;
 mod openid;
