@@ -54,7 +54,7 @@ pub struct BackendArgs {
     #[arg(long, value_name = "DIR")]
     pub state: Option<Option<PathBuf>>,
     /// Use the cluster in this operator configuration [default: ./watchfire-cluster if it is
-    /// running, otherwise the local state]
+    /// exists, otherwise the local state]
     #[arg(long, value_name = "FILE", conflicts_with = "state")]
     pub cluster: Option<PathBuf>,
 }
@@ -76,6 +76,16 @@ impl BackendArgs {
             eprintln!("watchfire: cannot reach {}; using `detect`'s state", local_cluster_name());
             Backend::Local(None)
         })
+    }
+
+    /// Like [`Self::select`], but fails if the local cluster is down or needs `sudo`. Changes use
+    /// this, because the user would believe that the cluster had changed.
+    pub async fn select_for_change(&self, finding: Option<&str>) -> Result<Backend> {
+        if self.cluster.is_none() && self.state.is_none() {
+            check_access(Path::new(default_cluster()))
+                .context("pass --state to change the local state instead of the server")?;
+        }
+        self.try_select(finding).await
     }
 
     /// Like [`Self::select`], but fails if the local cluster is down. Queries of findings use this,

@@ -28,7 +28,7 @@ impl BackendArgs {
         prefix: &str,
         edit: impl FnOnce(Option<PathBuf>) -> Result<T>,
     ) -> Result<T> {
-        let backend = crate::runtime()?.block_on(self.select(None));
+        let backend = crate::runtime()?.block_on(self.select_for_change(None))?;
         let result = with_documents(&backend, &[prefix], edit)?;
         backend.report_change();
         Ok(result)

@@ -60,7 +60,7 @@ pub struct ExceptionStoreArgs {
 
 impl ExceptionStoreArgs {
     async fn open(&self, finding: Option<&str>) -> Result<(FindingSource, Backend)> {
-        let backend = self.backend.select(finding).await;
+        let backend = self.backend.select_for_change(finding).await?;
         let findings = match &backend {
             Backend::Cluster(_) => backend.findings(None).await?,
             // Exceptions may be added before the first run, so the state need not exist yet.

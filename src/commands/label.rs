@@ -66,7 +66,7 @@ pub async fn run(args: &Arguments) -> Result<()> {
         return super::exceptions::add_for_finding(finding, args.backend.clone()).await;
     }
 
-    let backend = args.backend.select(args.finding.as_deref()).await;
+    let backend = args.backend.select_for_change(args.finding.as_deref()).await?;
     let findings = backend.findings(None).await?;
     let (Some(finding), Some(label)) = (&args.finding, args.label) else {
         return list(&findings).await;

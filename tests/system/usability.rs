@@ -30,13 +30,13 @@ fn commands_use_the_local_cluster_only_while_it_runs() {
     expect(&format!("label {id} tp"), "applied to the local state");
 
     up.stop();
-    expect("exceptions list", "no exceptions");
+    expect("exceptions list --state", "no exceptions");
     expect("rules list --off", "cannot reach ./watchfire-cluster");
     let listed = watchfire(dir).args(["findings", "list"]).output().unwrap();
     assert_eq!(listed.status.code(), Some(1), "an outage is not an empty list: {listed:?}");
     expect("findings list --state", &id);
     for change in changes {
-        expect(change, "applied to the local state");
+        expect(&format!("{change} --state"), "applied to the local state");
     }
     let explicit = ["exceptions", "list", "--cluster", "watchfire-cluster/operator.toml"];
     assert!(!watchfire(dir).args(explicit).output().unwrap().status.success());

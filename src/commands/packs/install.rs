@@ -21,9 +21,7 @@ use subscriptions::source_urls::SourceUrls;
 use vault::signing::PublicKey;
 
 fn select(store: &BackendArgs) -> Result<Backend> {
-    // Fails if the local cluster is down. After a fallback to the local state, the user could
-    // believe that the cluster had changed.
-    crate::runtime()?.block_on(store.try_select(None))
+    crate::runtime()?.block_on(store.select_for_change(None))
 }
 
 pub fn add(
