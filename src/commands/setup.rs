@@ -31,6 +31,10 @@ use std::time::{Duration, Instant};
 
 const LOCK: &str = "/run/watchfire-setup.lock";
 
+const CONSOLE_PORT: u16 = 8300;
+const SYSLOG_PORT: u16 = 5514;
+const NODE_PORT: u16 = 7800;
+
 /// Time allowed for the node to serve. A start takes a few seconds.
 const READY_TIMEOUT: Duration = Duration::from_secs(90);
 
@@ -65,15 +69,15 @@ pub struct Arguments {
     #[arg(long, value_name = "HOST", value_parser = parse_host)]
     address: Option<String>,
     /// HTTPS port of the console and the API
-    #[arg(long, value_name = "PORT", default_value_t = 8300)]
+    #[arg(long, value_name = "PORT", default_value_t = CONSOLE_PORT)]
     #[arg(value_parser = value_parser!(u16).range(1024..))]
     console_port: u16,
     /// TCP port of the syslog listener
-    #[arg(long, value_name = "PORT", default_value_t = 5514)]
+    #[arg(long, value_name = "PORT", default_value_t = SYSLOG_PORT)]
     #[arg(value_parser = value_parser!(u16).range(1024..))]
     syslog_port: u16,
     /// TCP port for commands and other nodes
-    #[arg(long, value_name = "PORT", default_value_t = 7800)]
+    #[arg(long, value_name = "PORT", default_value_t = NODE_PORT)]
     #[arg(value_parser = value_parser!(u16).range(1024..))]
     node_port: u16,
     /// Let playbooks change this machine's firewall; restarts the service with CAP_NET_ADMIN
@@ -170,8 +174,35 @@ fn resume(installation: Installation, arguments: &Arguments) -> Result<Installat
         arguments.join.is_none() || !Path::new(SERVER_CLUSTER).exists(),
         "this machine has a cluster of its own and cannot join another; uninstall it first"
     );
+    if let Some(address) = arguments.address.as_ref().filter(|new| **new != installation.address) {
+        bail!(
+            "this server has the address {}, so nothing was changed; to move it to {address}, see \
+             docs/guides/one-server.md",
+            installation.address
+        );
+    }
+    check_same_ports(&node_config(Path::new(CONFIG))?, arguments)?;
+
     println!("Keeping the existing installation, with its address and ports.\n");
     Ok(installation)
+}
+
+/// Fails if an option asks for a port that the existing configuration does not have.
+fn check_same_ports(config: &NodeConfig, arguments: &Arguments) -> Result<()> {
+    let console = Vec::from_iter(&config.api.listen);
+    let syslog = config.syslog.iter().map(|listener| &listener.listen).collect();
+    for (option, port, default, addresses) in [
+        ("--console-port", arguments.console_port, CONSOLE_PORT, console),
+        ("--syslog-port", arguments.syslog_port, SYSLOG_PORT, syslog),
+        ("--node-port", arguments.node_port, NODE_PORT, vec![&config.listen]),
+    ] {
+        let suffix = format!(":{port}");
+        ensure!(
+            port == default || addresses.iter().any(|address| address.ends_with(&suffix)),
+            "{option} applies only to a new server, so nothing was changed; edit {CONFIG} instead"
+        );
+    }
+    Ok(())
 }
 
 /// Writes the files of a new installation.

@@ -75,7 +75,9 @@ def install(server: Machine, sender: Machine) -> None:
     server.refuses("runuser -u watchfire cat /etc/watchfire-admin/ca.key", "Permission denied")
 
     before = server.run(CHECKSUMS)
-    assert "Keeping the existing" in server.run("watchfire setup --console-port 9000")
+    server.refuses("watchfire setup --console-port 9000", "nothing was changed")
+    server.refuses("watchfire setup --address other.example.net", "nothing was changed")
+    assert "Keeping the existing" in server.run("watchfire setup")
     assert server.run(CHECKSUMS) == before
 
     server.run("rm /etc/watchfire/console.pem; watchfire setup")
