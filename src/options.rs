@@ -7,12 +7,14 @@
 //! | Format of standard output | `--output FORMAT` | `text`, `json`, `ndjson`, `csv` |
 //! | Destination | `--out FILE`, `--out DIR` | A path |
 //! | Accepting an incomplete result | `--allow-incomplete` | |
+//! | Accepting a name that the cluster does not know | `--allow-unknown` | |
+//! | Discarding something else that is in the way | `--replace` | |
 //!
 //! Scripts depend on superseded spellings such as `--days 90`, so these stay as hidden aliases. For
 //! their sake, a duration without a unit is read in the unit that the option used to have.
 
 use crate::exit;
-use crate::prompt::Output;
+use crate::prompt::{ClusterArgs, Output};
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use domain::Timestamp;
@@ -37,6 +39,15 @@ impl IncompleteArgs {
         eprintln!("watchfire: the result is incomplete; --allow-incomplete accepts that");
         exit::INCOMPLETE.into()
     }
+}
+
+/// Options of a command that needs an answer from every node.
+#[derive(Args)]
+pub struct AllNodesArgs {
+    #[command(flatten)]
+    pub incomplete: IncompleteArgs,
+    #[command(flatten)]
+    pub common: ClusterArgs,
 }
 
 /// The output format of a command that also accepts the superseded `--json`.

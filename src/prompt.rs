@@ -151,11 +151,13 @@ pub fn print_styled(text: &str) -> Result<()> {
 }
 
 /// Prints a command's result in the requested format: `value` as JSON, or `text` and a newline.
+/// A closed pipe is no error here, or it would replace the exit code of a failure with 0.
 pub fn emit(output: Output, value: &Value, text: impl FnOnce() -> String) -> Result<()> {
     match output {
-        Output::Json => print_json(value),
-        Output::Text => print(&(text() + "\n")),
+        Output::Json => print_json(value)?,
+        Output::Text => println!("{}", text()),
     }
+    Ok(())
 }
 
 /// Prints one named string, as `plan: ...` or `{ "plan": "..." }`.
@@ -164,7 +166,8 @@ pub fn emit_field(output: Output, name: &str, text: &str) -> Result<()> {
 }
 
 pub fn print_json(value: &Value) -> Result<()> {
-    print(&(serde_json::to_string_pretty(value)? + "\n"))
+    println!("{}", serde_json::to_string_pretty(value)?);
+    Ok(())
 }
 
 pub fn parse_severity(text: &str) -> Result<Severity, String> {

@@ -2,7 +2,7 @@
 
 mod control;
 
-use crate::prompt::{print, print_json};
+use crate::prompt::print_json;
 use actor_admin::message::{ActorView, MailboxStats, NodeActors};
 use admin::{ActorDetail, ClusterClient};
 use anyhow::Result;
@@ -85,10 +85,10 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     };
     let nodes = cluster.actors(arguments.node.as_deref(), detail).await?;
     match (arguments.top, arguments.output) {
-        (Some(metric), _) => print(&top(&nodes, metric))?,
-        (None, OutputFormat::Text) => print(&nodes.iter().map(tree).collect::<String>())?,
+        (Some(metric), _) => print!("{}", top(&nodes, metric)),
+        (None, OutputFormat::Text) => print!("{}", nodes.iter().map(tree).collect::<String>()),
         (None, OutputFormat::Json) => print_json(&nodes.iter().map(node_json).collect())?,
-        (None, OutputFormat::Dot) => print(&graph(&nodes))?,
+        (None, OutputFormat::Dot) => print!("{}", graph(&nodes)),
     }
 
     let is_healthy =

@@ -1,6 +1,6 @@
 //! `watchfire archive`: exports the archived records.
 
-use crate::exit;
+use crate::options::IncompleteArgs;
 use crate::output_file::{Kind, OutputFile};
 use crate::prompt::{ClusterArgs, emit, progress_bar};
 use admin::{ArchiveObject, PartitionColumns};
@@ -20,7 +20,7 @@ Examples:
   watchfire archive export --out march --since 2026-03-01 --until 2026-04-01
   duckdb -c \"SELECT count(*) FROM 'march/*.parquet'\"
 
-Exit codes: 0 done, 1 failed or incomplete.";
+Exit codes: 0 done, 1 failed, 5 a node or a segment is missing.";
 
 #[derive(Subcommand)]
 pub enum ArchiveCommand {
@@ -46,6 +46,8 @@ pub struct ExportArgs {
     /// Leave tenant, site and log to the paths, as PyArrow's `read_table` and pandas need
     #[arg(long, requires = "partitioned")]
     no_partition_columns: bool,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -89,7 +91,7 @@ pub async fn run(ArchiveCommand::Export(args): &ArchiveCommand) -> Result<ExitCo
     emit(args.common.output, &json!({ "files": files, "missing": missing }), || {
         format!("wrote {} to {}", plural(exported, "segment", "segments"), args.to.display())
     })?;
-    Ok(exit::success_if(missing.is_empty()))
+    Ok(args.incomplete.exit_code(missing.is_empty()))
 }
 
 /// Writes files that only their owner can read, because they are not encrypted.

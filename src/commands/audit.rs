@@ -5,7 +5,8 @@
 //! the run.
 
 use crate::exit;
-use crate::prompt::{ClusterArgs, emit, print_json};
+use crate::options::IncompleteArgs;
+use crate::prompt::{ClusterArgs, emit};
 use admin::AuditPage;
 use anyhow::{Context as _, Result};
 use audit_log::adapters::log_file::{AuditFile, AuditLine, ChainLink, verify_chain};
@@ -29,7 +30,8 @@ Examples:
   watchfire audit verify                             verify the latest entries
   watchfire audit verify --file data/audit.jsonl     also check a node's file against the cluster
 
-Exit codes: 0 done, 1 failed, 4 `verify` found a modified or missing entry.";
+Exit codes: 0 done, 1 failed, 4 `verify` found a modified or missing entry,
+  5 the control log no longer holds all entries since --after.";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -37,8 +39,10 @@ pub struct Arguments {
     #[command(subcommand)]
     what: Option<AuditCommand>,
     /// Show only entries after this sequence number
-    #[arg(long, default_value_t = 0, hide_default_value = true)]
-    after: u64,
+    #[arg(long)]
+    after: Option<u64>,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -63,7 +67,7 @@ struct VerifyArgs {
 
 pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     match &arguments.what {
-        None => list(arguments).await.map(|()| ExitCode::SUCCESS),
+        None => list(arguments).await,
         Some(AuditCommand::Verify(args)) => verify(args).await,
     }
 }
@@ -76,21 +80,31 @@ fn to_lines(entries: &[admin::NumberedAuditEntry]) -> Vec<AuditLine> {
         .collect()
 }
 
-async fn list(args: &Arguments) -> Result<()> {
-    let entries = args.common.open()?.audit(args.after).await?.entries;
-    if args.common.output == crate::prompt::Output::Json {
-        return print_json(&json!(to_lines(&entries)));
-    }
+async fn list(args: &Arguments) -> Result<ExitCode> {
+    let entries = args.common.open()?.audit(args.after.unwrap_or(0)).await?.entries;
+    let last_evicted = entries.first().map_or(0, |first| first.number - 1);
+    emit(args.common.output, &json!(to_lines(&entries)), || describe(entries))?;
 
+    let Some(after) = args.after.filter(|after| *after < last_evicted) else {
+        return Ok(ExitCode::SUCCESS);
+    };
+    eprintln!(
+        "watchfire: entries {} to {last_evicted} are only in the nodes' audit files",
+        after + 1
+    );
+    Ok(args.incomplete.exit_code(false))
+}
+
+fn describe(entries: Vec<admin::NumberedAuditEntry>) -> String {
     let line = |numbered: &admin::NumberedAuditEntry| {
         let admin::NumberedAuditEntry { number, entry, .. } = numbered;
-        format!("{number:>6}  {}  {}\n", formatting::time(entry.at), admin::changes::line(entry))
+        format!("{number:>6}  {}  {}", formatting::time(entry.at), admin::changes::line(entry))
     };
     // A request is logged before it runs, and again if it fails. The text shows only the later
-    // entry of such a pair, while the JSON above has both.
+    // entry of such a pair, while JSON has both.
     let requests = admin::changes::outcomes(entries, |numbered| &numbered.entry);
-    let text: String = requests.iter().map(line).collect();
-    crate::prompt::print(if text.is_empty() { "no audit entries\n" } else { &text })
+    let lines: Vec<String> = requests.iter().map(line).collect();
+    if lines.is_empty() { "no audit entries".into() } else { lines.join("\n") }
 }
 
 /// Verifies the entries that the cluster retains and, with `--file`, those in a node's file.

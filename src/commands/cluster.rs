@@ -72,9 +72,10 @@ Reads return the latest value: the leader first confirms its role with a quorum.
 node responds immediately with its own, possibly stale state.
 
 Examples:
-  watchfire cluster flag                        list all flags
-  watchfire cluster flag maintenance eu         set a flag and wait for the commit
-  watchfire cluster flag maintenance --unset    clear a flag";
+  watchfire cluster flag                                   list all flags
+  watchfire cluster flag background-quiet 14d              set a flag and wait for the commit
+  watchfire cluster flag background-quiet --unset          clear a flag
+  watchfire cluster flag maintenance eu --allow-unknown    set a flag for your own scripts";
 
 #[derive(Args)]
 pub struct FlagArgs {
@@ -89,6 +90,9 @@ pub struct FlagArgs {
     /// Read from any node, even without a quorum; the result may be stale
     #[arg(long)]
     local: bool,
+    /// Accept a name that has no meaning to Watchfire
+    #[arg(long, requires = "name")]
+    allow_unknown: bool,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -314,6 +318,15 @@ fn show_outcome(common: &ClusterArgs, outcome: CommitOutcome) -> Result<()> {
 async fn flag(args: &FlagArgs) -> Result<ExitCode> {
     let cluster = args.common.open()?;
     if let Some(name) = args.name.as_ref().filter(|_| args.unset || args.value.is_some()) {
+        // A misspelled flag that is already set can be cleared without the option.
+        let is_accepted = args.allow_unknown
+            || coordination::flags::is_known(name)
+            || (args.unset && cluster.flags().await?.values.contains_key(name));
+        anyhow::ensure!(
+            is_accepted,
+            "Watchfire has no flag {name}; use one of {}, or pass --allow-unknown for your own",
+            coordination::flags::SETTINGS.join(", ")
+        );
         show_outcome(&args.common, cluster.set_flag(name, args.value.as_deref()).await?)?;
         return Ok(ExitCode::SUCCESS);
     }

@@ -1,7 +1,7 @@
 //! `watchfire collectors`: fetches the logs of cloud services.
 
 use super::notify::{read_secret, warn_unreachable};
-use crate::options::TimeUnit;
+use crate::options::{AllNodesArgs, TimeUnit};
 use crate::prompt::{ClusterArgs, emit};
 use admin::Gathered;
 use anyhow::{Result, bail};
@@ -14,6 +14,7 @@ use formatting::visible;
 use host::tls::{TlsFiles, TlsOptions};
 use serde_json::json;
 use std::path::PathBuf;
+use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 One node runs each collector, and another continues where it stopped. A secret that starts with @
@@ -32,7 +33,7 @@ pub enum CollectorsCommand {
     /// Add or update a collector, and test it
     Add(Box<AddArgs>),
     /// List the collectors with their lag and problems
-    List(ClusterArgs),
+    List(AllNodesArgs),
     /// Check that a collector can read each of its logs
     Test(NameArgs),
     /// Remove a collector and its secrets
@@ -75,6 +76,9 @@ pub struct AddArgs {
     /// CA certificates in PEM to trust, in addition to the system's
     #[arg(long, value_name = "FILE", global = true)]
     authorities: Option<PathBuf>,
+    /// Replace a collector of this name that reads another service or account
+    #[arg(long, global = true)]
+    replace: bool,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -134,16 +138,18 @@ impl FromArgMatches for ServiceArgs {
     }
 }
 
-pub async fn run(command: &CollectorsCommand) -> Result<()> {
+pub async fn run(command: &CollectorsCommand) -> Result<ExitCode> {
     match command {
-        CollectorsCommand::Add(args) => add(args).await,
-        CollectorsCommand::List(common) => list(common).await,
-        CollectorsCommand::Test(NameArgs { name, common }) => test(name, "tested", common).await,
+        CollectorsCommand::List(args) => return list(args).await,
+        CollectorsCommand::Add(args) => add(args).await?,
+        CollectorsCommand::Test(NameArgs { name, common }) => test(name, "tested", common).await?,
         CollectorsCommand::Remove(NameArgs { name, common }) => {
             common.open()?.remove_collector(name).await?;
-            emit(common.output, &json!({ "removed": name }), || format!("removed collector {name}"))
+            let text = || format!("removed collector {name}");
+            emit(common.output, &json!({ "removed": name }), text)?;
         }
     }
+    Ok(ExitCode::SUCCESS)
 }
 
 async fn add(args: &AddArgs) -> Result<()> {
@@ -165,14 +171,14 @@ async fn add(args: &AddArgs) -> Result<()> {
         tls: TlsOptions::from_files(files)?,
     };
 
-    // A second account must not replace the first only because its name was left out.
     let cluster = args.common.open()?;
     let name = args.name.as_deref().unwrap_or(kind.name);
     let account = spec.service.account();
     let existing = cluster.collectors().await?.found.into_iter().find(|view| view.name == name);
-    if let Some(other) = existing.filter(|view| args.name.is_none() && view.account != account) {
-        let other = visible(&other.account);
-        bail!("collector {name} reads {other}; pass --name {name} to replace it, or another name");
+    let is_other = |view: &CollectorView| view.kind != kind.name || view.account != account;
+    if let Some(other) = existing.filter(|view| !args.replace && is_other(view)) {
+        let other = format!("{} {}", other.kind, visible(&other.account));
+        bail!("collector {name} already reads {other}; choose another --name, or pass --replace");
     }
 
     cluster.put_collector(name, spec).await?;
@@ -196,7 +202,7 @@ async fn test(name: &str, done: &str, common: &ClusterArgs) -> Result<()> {
     Ok(())
 }
 
-async fn list(common: &ClusterArgs) -> Result<()> {
+async fn list(AllNodesArgs { incomplete, common }: &AllNodesArgs) -> Result<ExitCode> {
     let Gathered { found: all, missing } = common.open()?.collectors().await?;
     warn_unreachable(&missing);
     emit(common.output, &json!({ "collectors": all, "missing": missing }), || {
@@ -204,7 +210,8 @@ async fn list(common: &ClusterArgs) -> Result<()> {
             return "no collectors; see `watchfire collectors add --help`".into();
         }
         all.iter().map(format_collector).collect::<Vec<_>>().join("\n")
-    })
+    })?;
+    Ok(incomplete.exit_code(missing.is_empty()))
 }
 
 fn format_collector(view: &CollectorView) -> String {

@@ -3,6 +3,7 @@
 mod output;
 
 use crate::backend::{Backend, BackendArgs, default_cluster};
+use crate::options::IncompleteArgs;
 use crate::prompt::{Output, emit, print, print_json, print_styled, stdout_style};
 use admin::{FindingSource, Gathered, ServedFinding, resolve_assignee};
 use anyhow::Result;
@@ -16,6 +17,7 @@ use report::evidence::rules_json;
 use report::terminal::{incident_json, incidents};
 use serde_json::json;
 use std::path::PathBuf;
+use std::process::ExitCode;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -36,7 +38,7 @@ Examples:
   watchfire findings list --state                   list the findings of `watchfire detect`
 
 See `watchfire cluster --help` for the format of the --cluster file.
-Exit codes: 0 done, 1 failed, or no node is reachable.";
+Exit codes: 0 done, 1 failed or no node is reachable, 5 `show` lacks the evidence of a node.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -114,14 +116,14 @@ pub struct ListArgs {
     /// Only findings that match this search, such as 'user:ann 10.20.32.0/24'
     #[arg(long, value_name = "QUERY", allow_hyphen_values = true)]
     search: Option<String>,
-    /// Maximum number of findings
-    #[arg(long, value_name = "N", default_value_t = 50)]
-    limit: u32,
+    /// Maximum number of findings [default: 50 as text, all as JSON]
+    #[arg(long, value_name = "N")]
+    limit: Option<u32>,
     #[command(flatten)]
     common: CommonArgs,
 }
 
-/// Default number of incidents per page of text output.
+/// Default number of findings or incidents per page of text output.
 pub(super) const PAGE_SIZE: usize = 50;
 
 #[derive(Args)]
@@ -141,6 +143,8 @@ pub struct ShowArgs {
     /// Finding ID, or a prefix of at least six digits
     #[arg(value_name = "ID")]
     id: String,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
     #[command(flatten)]
     common: CommonArgs,
 }
@@ -241,21 +245,23 @@ impl SetArgs {
     }
 }
 
-pub async fn run(command: &FindingsCommand) -> Result<()> {
+pub async fn run(command: &FindingsCommand) -> Result<ExitCode> {
     match command {
-        FindingsCommand::List(args) => list(args).await,
-        FindingsCommand::Show(args) => show(args).await,
-        FindingsCommand::Incidents(args) => show_incidents(args).await,
-        FindingsCommand::Set(args) => set(args).await,
+        FindingsCommand::Show(args) => return show(args).await,
+        FindingsCommand::List(args) => list(args).await?,
+        FindingsCommand::Incidents(args) => show_incidents(args).await?,
+        FindingsCommand::Set(args) => set(args).await?,
     }
+    Ok(ExitCode::SUCCESS)
 }
 
 async fn list(args: &ListArgs) -> Result<()> {
+    let is_json = args.common.output == Output::Json;
     let query = FindingQuery {
         severity: args.severity,
         open: args.open,
         entity: args.entity.clone(),
-        limit: args.limit,
+        limit: args.limit.unwrap_or(if is_json { u32::MAX } else { PAGE_SIZE as u32 }),
         ..FindingQuery::default()
     };
     let search = args.search.as_deref().unwrap_or_default();
@@ -263,7 +269,7 @@ async fn list(args: &ListArgs) -> Result<()> {
 
     let (findings, _) = args.common.place.open(None).await?;
     let listing = findings.search(query, &search).await?;
-    if args.common.output == Output::Json {
+    if is_json {
         let all: Vec<FindingView> = listing.records.iter().map(FindingView::from).collect();
         return print_json(&json!({
             "node": listing.node, "known": listing.total, "matching": listing.matching,
@@ -292,20 +298,19 @@ async fn list(args: &ListArgs) -> Result<()> {
     print(&format!("{text}{shown} of {all}; {} has {known}\n", listing.node))
 }
 
-async fn show(args: &ShowArgs) -> Result<()> {
+async fn show(args: &ShowArgs) -> Result<ExitCode> {
     let (findings, _) = args.common.place.open(Some(&args.id)).await?;
     let ServedFinding { node, record } = findings.get(&parse_finding_id(&args.id)?).await?;
     let Gathered { found: examples, missing } = findings.examples(record.id).await?;
-    for name in missing {
+    for name in &missing {
         eprintln!("watchfire: node {name} is unreachable, so the evidence may be incomplete");
     }
 
-    if args.common.output == Output::Json {
-        let mut view = json!(FindingView::from(&record));
-        view["matched_rules"] = rules_json(&examples);
-        return print_json(&view);
-    }
-    print(&format!("{}as seen by {node}\n", output::details(&record, &examples)))
+    let mut view = json!(FindingView::from(&record));
+    view["matched_rules"] = rules_json(&examples);
+    let text = || format!("{}as seen by {node}", output::details(&record, &examples));
+    emit(args.common.output, &view, text)?;
+    Ok(args.incomplete.exit_code(missing.is_empty()))
 }
 
 async fn show_incidents(args: &IncidentsArgs) -> Result<()> {

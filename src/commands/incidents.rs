@@ -5,6 +5,7 @@ mod timeline;
 
 use super::findings::{PAGE_SIZE, StatusArg, check_assignee, page_note, print_warning};
 use crate::backend::{Backend, BackendArgs, default_cluster};
+use crate::options::IncompleteArgs;
 use crate::prompt::{Output, emit, emit_field, print, print_json, print_styled, stdout_style};
 use admin::{FindingSource, IncidentSelection, incident_history_json, incident_record_json};
 use anyhow::{Result, bail};
@@ -21,6 +22,7 @@ use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::status_name;
 use report::terminal::with_timeline;
 use serde_json::json;
+use std::process::ExitCode;
 
 /// The number of finding IDs that `show` prints as text.
 const MAX_FINDING_IDS: usize = 12;
@@ -37,7 +39,7 @@ Examples:
   watchfire incidents set inc-3fa92b01c770 --status closed --reason true-positive
   watchfire incidents list --state                  list the incidents of `watchfire detect`
 
-Exit codes: 0 done, 1 failed, or no node is reachable.";
+Exit codes: 0 done, 1 failed or no node is reachable, 5 `show` or `timeline` lacks events.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -45,7 +47,12 @@ pub enum IncidentsCommand {
     /// List incidents by severity, and then by recency, risk and relevance
     List(ListArgs),
     /// Show an incident with its timeline, comments and history
-    Show(IncidentArgs),
+    Show {
+        #[command(flatten)]
+        incident: IncidentArgs,
+        #[command(flatten)]
+        incomplete: IncompleteArgs,
+    },
     /// Print every rule match and model alert of an incident, for Timesketch or Timeline Explorer
     Timeline(timeline::TimelineArgs),
     /// Acknowledge, assign, close or reopen an incident
@@ -202,30 +209,44 @@ pub struct CommentArgs {
     erase: Option<CommentId>,
 }
 
-pub async fn run(command: &IncidentsCommand) -> Result<()> {
+pub async fn run(command: &IncidentsCommand) -> Result<ExitCode> {
     match command {
-        IncidentsCommand::List(args) => list(args).await,
-        IncidentsCommand::Show(args) => show(args).await,
-        IncidentsCommand::Timeline(args) => timeline::run(args).await,
-        IncidentsCommand::Set(args) => set(args).await,
-        IncidentsCommand::Comment(args) => comment(args).await,
-        IncidentsCommand::Tag { incident, add, remove } => {
-            let tags = Annotation::Tags { add: add.clone(), remove: remove.clone() };
-            open_and_act(incident, Action::Annotate(tags)).await
+        IncidentsCommand::Show { incident, incomplete } => {
+            return show(incident, *incomplete).await;
         }
+        IncidentsCommand::Timeline(args) => return timeline::run(args).await,
+        IncidentsCommand::List(args) => list(args).await?,
+        IncidentsCommand::Set(args) => set(args).await?,
+        IncidentsCommand::Comment(args) => comment(args).await?,
+        IncidentsCommand::Tag { incident, add, remove } => tag(incident, add, remove).await?,
         IncidentsCommand::Severity { incident, severity } => {
             // `detected` parses as `None`, which restores the detected severity.
             let chosen = Annotation::Severity(Severity::parse(severity));
-            open_and_act(incident, Action::Annotate(chosen)).await
+            open_and_act(incident, Action::Annotate(chosen)).await?;
         }
         IncidentsCommand::Merge { incident, other } => {
-            open_and_act(incident, Action::Merge(*other)).await
+            open_and_act(incident, Action::Merge(*other)).await?;
         }
         IncidentsCommand::Unmerge { incident, alias } => {
-            open_and_act(incident, Action::Unmerge(*alias)).await
+            open_and_act(incident, Action::Unmerge(*alias)).await?;
         }
-        IncidentsCommand::Split { incident, findings } => split(incident, findings).await,
+        IncidentsCommand::Split { incident, findings } => split(incident, findings).await?,
     }
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn tag(args: &IncidentArgs, add: &[Text], remove: &[Text]) -> Result<()> {
+    let (source, backend) = args.common.open().await?;
+    let tags = source.incident(args.id).await?.annotations.tags;
+    for name in remove {
+        let stored = name.trim().to_lowercase();
+        if !tags.iter().any(|tag| **tag == *stored) {
+            return Err(admin::Error::unknown("tag", name, tags).into());
+        }
+    }
+
+    let change = Annotation::Tags { add: add.to_vec(), remove: remove.to_vec() };
+    act(args, source, backend, Action::Annotate(change)).await
 }
 
 async fn open_and_act(args: &IncidentArgs, action: Action) -> Result<()> {
@@ -426,20 +447,22 @@ fn describe_state(incident: &IncidentRecord) -> String {
     }
 }
 
-async fn show(args: &IncidentArgs) -> Result<()> {
+async fn show(args: &IncidentArgs, incomplete: IncompleteArgs) -> Result<ExitCode> {
     let (source, _) = args.common.open().await?;
     let incident = source.incident(args.id).await?;
     let history = source.incident_history(incident.id).await?;
     if args.common.output == Output::Json {
         let mut value = incident_record_json(&incident);
         value["history"] = incident_history_json(&history);
-        return print_json(&value);
+        print_json(&value)?;
+        return Ok(ExitCode::SUCCESS);
     }
 
     let evidence = source.with_evidence(incident.summary.clone()).await?;
     let timeline = with_timeline(&evidence, &stdout_style());
     let history = history_lines(&history).join("\n");
-    print_styled(&format!("{timeline}\n{}\n{history}\n", field_lines(&incident)))
+    print_styled(&format!("{timeline}\n{}\n{history}\n", field_lines(&incident)))?;
+    Ok(incomplete.exit_code(evidence.missing_nodes.is_empty()))
 }
 
 /// Formats a line for each field of an incident that has a value.

@@ -2,7 +2,7 @@
 
 mod month;
 
-use crate::options::TimeUnit;
+use crate::options::{AllNodesArgs, TimeUnit};
 use crate::prompt::{ClusterArgs, emit};
 use admin::RetrainingUpdate;
 use admin::learning_output;
@@ -12,6 +12,7 @@ use clap::{Args, Subcommand};
 use model_service::retraining::cluster_state::LearningMode;
 use model_service::retraining::message::LearningStatus;
 use serde_json::json;
+use std::process::ExitCode;
 use std::time::Duration;
 
 const AFTER_HELP: &str = "\
@@ -35,7 +36,7 @@ pub enum LearningCommand {
     /// Show pending labels and the results of recent training cycles
     Status(ClusterArgs),
     /// Show drift, feature importance, model accuracy on recent labels, and new devices
-    Inspect(ClusterArgs),
+    Inspect(AllNodesArgs),
     /// Start a training cycle and wait for its result; interrupting does not cancel it
     Run(ClusterArgs),
     /// Cancel any training in progress, and start no new cycle until `resume`
@@ -72,11 +73,11 @@ pub struct SetArgs {
     common: ClusterArgs,
 }
 
-pub async fn run(command: &LearningCommand) -> Result<()> {
+pub async fn run(command: &LearningCommand) -> Result<ExitCode> {
     let mode = |mode| RetrainingUpdate { mode: Some(mode), ..RetrainingUpdate::default() };
-    match command {
+    let result = match command {
         LearningCommand::Status(common) => show(common, &common.open()?.retraining_status().await?),
-        LearningCommand::Inspect(common) => inspect(common).await,
+        LearningCommand::Inspect(args) => return inspect(args).await,
         LearningCommand::Run(common) => cycle(common).await,
         LearningCommand::Pause(common) => configure(common, mode(LearningMode::Paused)).await,
         LearningCommand::Pin(common) => configure(common, mode(LearningMode::Pinned)).await,
@@ -87,7 +88,8 @@ pub async fn run(command: &LearningCommand) -> Result<()> {
             configure(&args.common, update).await
         }
         LearningCommand::Month(args) => month::run(args),
-    }
+    };
+    result.map(|()| ExitCode::SUCCESS)
 }
 
 fn indented(heading: &str, details: &[String]) -> String {
@@ -112,7 +114,7 @@ fn show(common: &ClusterArgs, status: &LearningStatus) -> Result<()> {
     })
 }
 
-async fn inspect(common: &ClusterArgs) -> Result<()> {
+async fn inspect(AllNodesArgs { incomplete, common }: &AllNodesArgs) -> Result<ExitCode> {
     let cluster = common.open()?;
     let (insights, new) = tokio::try_join!(cluster.insights(), cluster.new_devices())?;
     let mut value = json!(insights);
@@ -127,7 +129,8 @@ async fn inspect(common: &ClusterArgs) -> Result<()> {
         let mut lines = vec![learning_output::quality(&insights)];
         lines.extend(all.map(|Description { headline, details }| indented(&headline, &details)));
         lines.join("\n")
-    })
+    })?;
+    Ok(incomplete.exit_code(new.missing.is_empty()))
 }
 
 async fn configure(common: &ClusterArgs, settings: RetrainingUpdate) -> Result<()> {

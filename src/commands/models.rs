@@ -2,7 +2,7 @@
 
 use crate::options::FormatArgs;
 use crate::paths;
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use coordination::model_switch::ModelScope;
@@ -29,6 +29,9 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         all.push(pipeline::recorder::describe(&paths::read_bundle(file)?));
     }
     if arguments.files.is_empty() {
+        if let Some(dir) = &arguments.state {
+            ensure!(dir.is_dir(), "--state: {} is not a directory", dir.display());
+        }
         let path = paths::state_file(arguments.state.clone());
         if path.exists() {
             for entry in Store::open(&path)?.view()?.bundles()? {

@@ -4,9 +4,10 @@ mod kinds;
 
 pub use kinds::read_secret;
 
+use crate::options::AllNodesArgs;
 use crate::prompt::{ClusterArgs, emit, parse_severity};
 use admin::Gathered;
-use anyhow::Result;
+use anyhow::{Result, bail};
 use clap::{Args, Subcommand};
 use domain::{FindingClass, Severity, Text};
 use formatting::visible;
@@ -20,6 +21,7 @@ use serde_json::json;
 use std::ffi::OsString;
 use std::fmt::Write as _;
 use std::path::PathBuf;
+use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
 Channels are shared by all nodes, and one node delivers to each channel. Failed deliveries are
@@ -45,7 +47,7 @@ pub enum NotifyCommand {
     /// Add or update a notification channel
     Add(Box<AddArgs>),
     /// List channels and their delivery status
-    List(ClusterArgs),
+    List(AllNodesArgs),
     /// Send a test message to a channel
     Test(ChannelNameArgs),
     /// Hold the deliveries to a channel
@@ -82,7 +84,7 @@ pub struct LogArgs {
     /// Show only this channel
     name: Option<String>,
     #[command(flatten)]
-    common: ClusterArgs,
+    nodes: AllNodesArgs,
 }
 
 #[derive(Args)]
@@ -138,6 +140,9 @@ pub struct AddArgs {
     /// Private key of the client certificate in PEM
     #[arg(long, value_name = "FILE", global = true)]
     client_key: Option<PathBuf>,
+    /// Replace a channel of this name that has another type or destination
+    #[arg(long, global = true)]
+    replace: bool,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -161,15 +166,15 @@ fn parse_class(text: &str) -> Result<FindingClass, String> {
     named.ok_or_else(|| format!("expected one of {}", all()))
 }
 
-pub async fn run(command: &NotifyCommand) -> Result<()> {
+pub async fn run(command: &NotifyCommand) -> Result<ExitCode> {
     match command {
-        NotifyCommand::Add(args) => add(args).await,
-        NotifyCommand::List(common) => list(common).await,
-        NotifyCommand::Log(args) => log(args).await,
+        NotifyCommand::Add(args) => add(args).await?,
+        NotifyCommand::List(args) => return list(args).await,
+        NotifyCommand::Log(args) => return log(args).await,
         NotifyCommand::Test(args) => {
             args.common.open()?.test_channel(&args.name).await?;
             let text = || format!("{} accepted a test message", args.name);
-            emit(args.common.output, &json!({ "tested": args.name }), text)
+            emit(args.common.output, &json!({ "tested": args.name }), text)?;
         }
         NotifyCommand::Pause(args) | NotifyCommand::Resume(args) => {
             let name = &args.name;
@@ -182,21 +187,22 @@ pub async fn run(command: &NotifyCommand) -> Result<()> {
             }
             let text =
                 || format!("{} channel {name}", if is_paused { "paused" } else { "resumed" });
-            emit(args.common.output, &json!({ "name": name, "paused": is_paused }), text)
+            emit(args.common.output, &json!({ "name": name, "paused": is_paused }), text)?;
         }
         NotifyCommand::Replay(ReplayArgs { since, channel: ChannelNameArgs { name, common } }) => {
             let since = search::TimeRange::parse(Some(since), None, host::clock::wall())?.from;
             common.open()?.replay_channel(name, since).await?;
             let text =
                 || format!("replaying the findings since {} to {name}", formatting::time(since));
-            emit(common.output, &json!({ "name": name, "since": formatting::time(since) }), text)
+            emit(common.output, &json!({ "name": name, "since": formatting::time(since) }), text)?;
         }
         NotifyCommand::Remove(args) => {
             args.common.open()?.remove_channel(&args.name).await?;
             let text = || format!("removed channel {}", args.name);
-            emit(args.common.output, &json!({ "removed": args.name }), text)
+            emit(args.common.output, &json!({ "removed": args.name }), text)?;
         }
     }
+    Ok(ExitCode::SUCCESS)
 }
 
 async fn add(args: &AddArgs) -> Result<()> {
@@ -221,8 +227,18 @@ async fn add(args: &AddArgs) -> Result<()> {
     let AddArgs { internal, plain, batch_size, quote_commands, .. } = *args;
     let config =
         ChannelSpec { target: channel, filter, internal, plain, tls, batch_size, quote_commands };
+
+    let cluster = args.common.open()?;
+    let existing = cluster.channel(name).await?;
+    if let Some(other) = existing.as_ref().filter(|own| !args.replace && !is_update(own, &config)) {
+        bail!(
+            "channel {name} already exists, as {} at {}; choose another name, or pass --replace",
+            other.kind,
+            visible(&other.destination)
+        );
+    }
     // No user is named, because the node takes an operator's name from the certificate.
-    args.common.open()?.put_channel(name, config, "").await?;
+    cluster.put_channel(name, config, "").await?;
 
     let next = match args.kind {
         ChannelKind::Consumer { .. } => "read it with: watchfire tail --consumer",
@@ -236,11 +252,17 @@ async fn add(args: &AddArgs) -> Result<()> {
             )
         });
         let generated = generated.unwrap_or_default();
-        format!("{generated}saved channel {name}; {next} {name}")
+        let verb = if existing.is_some() { "updated" } else { "added" };
+        format!("{generated}{verb} channel {name}; {next} {name}")
     })
 }
 
-async fn list(common: &ClusterArgs) -> Result<()> {
+/// Returns whether new settings keep a channel's type and destination, as a new secret does.
+fn is_update(channel: &ChannelView, new: &ChannelSpec) -> bool {
+    channel.kind.name() == new.target.kind() && channel.destination == new.target.destination()
+}
+
+async fn list(AllNodesArgs { incomplete, common }: &AllNodesArgs) -> Result<ExitCode> {
     let Gathered { found: all, missing } = common.open()?.channels().await?;
     warn_unreachable(&missing);
     emit(common.output, &json!({ "targets": all, "missing": missing }), || {
@@ -248,7 +270,8 @@ async fn list(common: &ClusterArgs) -> Result<()> {
             return "no notification channels; see `watchfire notify add --help`".into();
         }
         all.iter().map(format_channel).collect::<String>().trim_end().to_owned()
-    })
+    })?;
+    Ok(incomplete.exit_code(missing.is_empty()))
 }
 
 pub fn warn_unreachable(missing: &std::collections::BTreeMap<String, String>) {
@@ -310,16 +333,26 @@ fn format_channel(view: &ChannelView) -> String {
     text
 }
 
-async fn log(args: &LogArgs) -> Result<()> {
-    let Gathered { found: mut all, missing } = args.common.open()?.deliveries().await?;
-    all.retain(|entry| args.name.as_ref().is_none_or(|name| *name == entry.channel));
+async fn log(args: &LogArgs) -> Result<ExitCode> {
+    let AllNodesArgs { incomplete, common } = &args.nodes;
+    let cluster = common.open()?;
+    let Gathered { found: mut all, missing } = cluster.deliveries().await?;
+    if let Some(name) = &args.name {
+        all.retain(|entry| *name == entry.channel);
+        // The log outlives a removed channel, so only a name without entries may be a mistake.
+        if all.is_empty() {
+            cluster.require_channel(name).await?;
+        }
+    }
+
     warn_unreachable(&missing);
-    emit(args.common.output, &json!({ "messages": all, "missing": missing }), || {
+    emit(common.output, &json!({ "messages": all, "missing": missing }), || {
         if all.is_empty() {
             return "no deliveries yet".into();
         }
         all.iter().map(format_delivery).collect::<String>().trim_end().to_owned()
-    })
+    })?;
+    Ok(incomplete.exit_code(missing.is_empty()))
 }
 
 fn format_delivery(entry: &DeliveryLogEntry) -> String {

@@ -9,6 +9,7 @@
 mod export;
 
 use crate::exit;
+use crate::options::{AllNodesArgs, IncompleteArgs};
 use crate::prompt::{ClusterArgs, Output, Stall, emit, emit_field, print_json, progress_bar};
 use admin::{ClusterClient, FoundSubject, NodeResults};
 use anyhow::{Context as _, Result, bail};
@@ -47,7 +48,8 @@ Examples:
   watchfire privacy apply erasures.json         after the whole cluster was restored
   watchfire privacy pseudonyms viewer
 
-Exit codes: 0 done on all nodes, 1 failed, or a node is unreachable or still erasing.";
+Exit codes: 0 done on all nodes, 1 failed, 5 a node is unreachable or still erasing, or some data
+  was left out.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -73,12 +75,12 @@ pub enum PrivacyCommand {
         /// The saved list
         file: PathBuf,
         #[command(flatten)]
-        common: ClusterArgs,
+        nodes: AllNodesArgs,
     },
     /// Show whether each node has finished erasing
-    Status(ClusterArgs),
+    Status(AllNodesArgs),
     /// Show how long each kind of data is kept
-    Retention(ClusterArgs),
+    Retention(AllNodesArgs),
     /// Limit a role to incidents with pseudonyms in place of names
     Pseudonyms {
         /// viewer, auditor, analyst or responder
@@ -109,16 +111,21 @@ pub struct EraseArgs {
     /// Erase even if the name is in over a tenth of the archived records
     #[arg(long, requires = "yes")]
     force: bool,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
 pub async fn run(command: &PrivacyCommand) -> Result<ExitCode> {
     match command {
         PrivacyCommand::Export(args) => export::run(args).await,
         PrivacyCommand::Erase(args) => erase(args).await,
-        PrivacyCommand::Apply { file, common } => apply(file, common).await,
+        PrivacyCommand::Apply { file, nodes } => apply(file, nodes).await,
         PrivacyCommand::List(common) => list(common).await.map(|()| ExitCode::SUCCESS),
-        PrivacyCommand::Retention(common) => retention(common).await,
-        PrivacyCommand::Status(common) => report(common, &common.open()?.privacy_status().await?),
+        PrivacyCommand::Retention(args) => retention(args).await,
+        PrivacyCommand::Status(AllNodesArgs { incomplete, common }) => {
+            let progress = report(common, &common.open()?.privacy_status().await?)?;
+            Ok(progress.exit_code(*incomplete))
+        }
         PrivacyCommand::Hold { subject: NameArgs { name, common }, reason } => {
             let subject = common.open()?.find_subject(name).await?.subject;
             let done =
@@ -151,7 +158,7 @@ async fn commit(common: &ClusterArgs, change: PrivacyChange, done: &str) -> Resu
 }
 
 async fn erase(args: &EraseArgs) -> Result<ExitCode> {
-    let EraseArgs { subject: NameArgs { name, common }, yes, force } = args;
+    let EraseArgs { subject: NameArgs { name, common }, yes, force, incomplete } = args;
     let cluster = common.open()?;
     let at = admin::now();
     let FoundSubject { subject, preview } = cluster.find_subject(name).await?;
@@ -168,7 +175,8 @@ async fn erase(args: &EraseArgs) -> Result<ExitCode> {
         time(until),
     );
 
-    if preview.latest > Some(until) {
+    let has_later_findings = preview.latest > Some(until);
+    if has_later_findings {
         eprintln!(
             "watchfire: findings dated after {} are not erased; check their logs' clock",
             time(until)
@@ -209,7 +217,10 @@ async fn erase(args: &EraseArgs) -> Result<ExitCode> {
         result => _ = result?,
     }
     eprintln!("watchfire: the nodes {plan}");
-    report(common, &wait(&cluster, &[erasure]).await?)
+
+    let coverage = Progress::done_if(!has_later_findings && !erasure.subject.is_full());
+    let progress = report(common, &wait(&cluster, &[erasure]).await?)?;
+    Ok(progress.min(coverage).exit_code(*incomplete))
 }
 
 /// The output of `list`. The provider's covers all tenants, as a backup does.
@@ -230,7 +241,8 @@ async fn tenants(cluster: &ClusterClient) -> Result<Vec<Text>> {
     Ok(tenants.into_keys().collect())
 }
 
-async fn apply(file: &std::path::Path, common: &ClusterArgs) -> Result<ExitCode> {
+async fn apply(file: &std::path::Path, args: &AllNodesArgs) -> Result<ExitCode> {
+    let AllNodesArgs { incomplete, common } = args;
     let mut saved: SavedErasures = serde_json::from_str(&host::files::read(file)?)
         .with_context(|| format!("{} is not the JSON output of `privacy list`", file.display()))?;
     let cluster = common.open()?;
@@ -238,49 +250,61 @@ async fn apply(file: &std::path::Path, common: &ClusterArgs) -> Result<ExitCode>
         bail!("{} is the provider's list; apply it without --tenant", file.display());
     }
 
-    let mut are_tenants_done = true;
+    let mut progress = Progress::Done;
     for name in tenants(&cluster).await? {
         let Some(list) = saved.tenants.remove(&name) else {
             eprintln!(
                 "watchfire: the file does not cover tenant {name}; apply that tenant's own list"
             );
+            progress = progress.min(Progress::Incomplete);
             continue;
         };
-        if let Err(error) = apply_in_tenant(&cluster, &name, list).await {
+        let in_tenant = apply_in_tenant(&cluster, &name, list).await.unwrap_or_else(|error| {
             eprintln!("watchfire: tenant {name}: {error:#}");
-            are_tenants_done = false;
-        }
+            Progress::Failed
+        });
+        progress = progress.min(in_tenant);
     }
     for name in saved.tenants.keys() {
         eprintln!("watchfire: skipped tenant {}, which does not exist", visible(name));
     }
 
-    let code = report(common, &apply_list(&cluster, saved.own).await?)?;
-    Ok(if are_tenants_done { code } else { exit::FAILED.into() })
+    let AppliedList { nodes, coverage } = apply_list(&cluster, saved.own).await?;
+    let own = report(common, &nodes)?.min(coverage);
+    Ok(progress.min(own).exit_code(*incomplete))
 }
 
-async fn apply_in_tenant(provider: &ClusterClient, name: &str, list: ErasureList) -> Result<()> {
+async fn apply_in_tenant(
+    provider: &ClusterClient,
+    name: &str,
+    list: ErasureList,
+) -> Result<Progress> {
     if list.erasures.is_empty() && list.holds.is_empty() {
-        return Ok(());
+        return Ok(Progress::Done);
     }
     // After a restore, tenants start a moment later than their node.
     provider.wait_for_tenant(name, CATCH_UP_TIME).await;
 
-    let nodes = apply_list(&provider.for_tenant(name), list).await?;
-    let is_done = |status: &PrivacyStatus| {
-        status.complete && status.error.is_none() && status.version == newest(&nodes)
-    };
-    if !nodes.values().all(|status| status.as_ref().is_ok_and(is_done)) {
-        bail!("some nodes have not finished; see `watchfire --tenant {name} privacy status`");
+    let AppliedList { nodes, coverage } = apply_list(&provider.for_tenant(name), list).await?;
+    let progress = Progress::of_nodes(&nodes);
+    if progress != Progress::Done {
+        eprintln!(
+            "watchfire: not done on all nodes; see `watchfire --tenant {name} privacy status`"
+        );
     }
-    Ok(())
+    Ok(progress.min(coverage))
 }
 
-async fn apply_list(
-    cluster: &ClusterClient,
-    list: ErasureList,
-) -> Result<NodeResults<PrivacyStatus>> {
+/// The result of applying one tenant's saved list.
+struct AppliedList {
+    nodes: NodeResults<PrivacyStatus>,
+    /// Incomplete if a legal hold has prevented an erasure.
+    coverage: Progress,
+}
+
+async fn apply_list(cluster: &ClusterClient, list: ErasureList) -> Result<AppliedList> {
     let mut applied = Vec::new();
+    let mut coverage = Progress::Done;
     // Holds come first, because they protect records that also mention an erased name.
     for hold in list.holds {
         cluster.change_privacy(PrivacyChange::Hold(hold)).await?;
@@ -289,6 +313,7 @@ async fn apply_list(
         match cluster.change_privacy(PrivacyChange::Erase(erasure.clone())).await {
             Err(admin::Error::Refused(held @ Rejection::UnderLegalHold(_))) => {
                 eprintln!("watchfire: skipped; apply the list again after the release: {held}");
+                coverage = Progress::Incomplete;
             }
             result => applied.push(result.map(|_| erasure)?),
         }
@@ -297,7 +322,7 @@ async fn apply_list(
     let place =
         cluster.transport.tenant().map(|name| format!(" in tenant {name}")).unwrap_or_default();
     eprintln!("watchfire: applied {}{place}", plural(applied.len() as u64, "erasure", "erasures"));
-    wait(cluster, &applied).await
+    Ok(AppliedList { nodes: wait(cluster, &applied).await?, coverage })
 }
 
 /// Waits until each reachable node has applied `erasures`, or has failed.
@@ -345,6 +370,35 @@ fn newest(nodes: &NodeResults<PrivacyStatus>) -> u64 {
     nodes.values().flatten().map(|status| status.version).max().unwrap_or(0)
 }
 
+/// How far erasures have got, from worst to best.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Progress {
+    Failed,
+    Incomplete,
+    Done,
+}
+
+impl Progress {
+    const fn done_if(is_done: bool) -> Self {
+        if is_done { Self::Done } else { Self::Incomplete }
+    }
+
+    fn of_nodes(nodes: &NodeResults<PrivacyStatus>) -> Self {
+        if nodes.values().flatten().any(|status| status.error.is_some()) {
+            return Self::Failed;
+        }
+        let is_complete = |result| ErasureState::new(result, newest(nodes)).is_complete;
+        Self::done_if(nodes.values().all(is_complete))
+    }
+
+    fn exit_code(self, incomplete: IncompleteArgs) -> ExitCode {
+        match self {
+            Self::Failed => exit::FAILED.into(),
+            _ => incomplete.exit_code(self == Self::Done),
+        }
+    }
+}
+
 /// A node's progress with the erasures.
 struct ErasureState {
     is_complete: bool,
@@ -376,7 +430,7 @@ impl ErasureState {
     }
 }
 
-fn report(common: &ClusterArgs, nodes: &NodeResults<PrivacyStatus>) -> Result<ExitCode> {
+fn report(common: &ClusterArgs, nodes: &NodeResults<PrivacyStatus>) -> Result<Progress> {
     let states: BTreeMap<&String, _> = nodes
         .iter()
         .map(|(name, result)| (name, ErasureState::new(result, newest(nodes))))
@@ -395,7 +449,7 @@ fn report(common: &ClusterArgs, nodes: &NodeResults<PrivacyStatus>) -> Result<Ex
         let limited = roles.iter().map(|role| format!("role {role} sees only pseudonyms"));
         lines.chain(limited).collect::<Vec<_>>().join("\n")
     })?;
-    Ok(exit::success_if(states.values().all(|state| state.is_complete)))
+    Ok(Progress::of_nodes(nodes))
 }
 
 async fn list(common: &ClusterArgs) -> Result<()> {
@@ -422,7 +476,7 @@ async fn list(common: &ClusterArgs) -> Result<()> {
     Ok(())
 }
 
-async fn retention(common: &ClusterArgs) -> Result<ExitCode> {
+async fn retention(AllNodesArgs { incomplete, common }: &AllNodesArgs) -> Result<ExitCode> {
     let nodes = common.open()?.privacy_status().await?;
     // Nodes with equal settings share a table.
     let mut tables: BTreeMap<&[RetentionRule], Vec<&str>> = BTreeMap::new();
@@ -450,5 +504,5 @@ async fn retention(common: &ClusterArgs) -> Result<ExitCode> {
         }
         lines.join("\n")
     })?;
-    Ok(exit::success_if(nodes.values().all(Result::is_ok)))
+    Ok(incomplete.exit_code(nodes.values().all(Result::is_ok)))
 }

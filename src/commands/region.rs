@@ -3,7 +3,9 @@
 //! An order is an operator's directive for a region. A workload is unserved while it has no active
 //! owner, and unplaced if no node can take it.
 
-use crate::prompt::{ClusterArgs, Output, print, print_json, yes_no};
+use crate::exit;
+use crate::options::IncompleteArgs;
+use crate::prompt::{ClusterArgs, Output, emit, print, print_json, yes_no};
 use admin::{MoveOutcome, MovePlan, RegionStatus, RegionsStatus};
 use anyhow::Result;
 use bootstrap::RegionDirective;
@@ -30,7 +32,7 @@ Examples:
   watchfire region failback us             resume the region; its workloads return
   watchfire region isolate us              fail over, and deny its nodes all workloads
 
-Exit codes: 0 done, 1 failed, moves are still pending, or a region is unhealthy.";
+Exit codes: 0 done, 1 failed or a region is unhealthy, 5 moves are still pending.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -54,6 +56,8 @@ pub struct RegionArgs {
     /// Show each step without changing anything
     #[arg(long)]
     plan: bool,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -86,13 +90,9 @@ fn format_region(region: &str, status: &RegionStatus) -> String {
 
 async fn status(common: &ClusterArgs) -> Result<ExitCode> {
     let status = common.open()?.regions().await?;
-    if common.output == Output::Json {
-        print_json(&json!(status))?;
-    } else {
-        print(&text(&status))?;
-    }
+    emit(common.output, &json!(status), || text(&status).trim_end().to_owned())?;
     let all_healthy = status.regions.values().all(|region| region.serving && region.durable);
-    Ok(crate::exit::success_if(all_healthy))
+    Ok(exit::success_if(all_healthy))
 }
 
 fn text(status: &RegionsStatus) -> String {
@@ -126,16 +126,16 @@ async fn apply_order(args: &RegionArgs, order: Option<RegionDirective>) -> Resul
     }
 
     let moved = cluster.set_region_order(&args.region, order).await?;
-    let code = show_moved(args.common.output, &moved)?;
+    print_moved(args.common.output, &moved)?;
     if args.common.output == Output::Text {
         let done = moved.done.len();
         let count = moved.count();
-        print(&format!("the change is in effect; {done} of {count} workloads have moved\n"))?;
+        println!("the change is in effect; {done} of {count} workloads have moved");
         if !moved.is_complete() {
-            print("the remaining moves continue; `watchfire region status` shows the progress\n")?;
+            println!("the remaining moves continue; `watchfire region status` shows the progress");
         }
     }
-    Ok(code)
+    Ok(move_exit_code(&moved, args.incomplete))
 }
 
 pub fn show_plan(output: Output, plan: &MovePlan) -> Result<ExitCode> {
@@ -149,9 +149,26 @@ pub fn show_plan(output: Output, plan: &MovePlan) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Prints the outcome for each workload. Returns a failure code unless all have moved and are
-/// active.
-pub fn show_moved(output: Output, moved: &MoveOutcome) -> Result<ExitCode> {
+/// Prints the outcome for each workload, and returns the exit code.
+pub fn show_moved(
+    output: Output,
+    moved: &MoveOutcome,
+    incomplete: IncompleteArgs,
+) -> Result<ExitCode> {
+    print_moved(output, moved)?;
+    Ok(move_exit_code(moved, incomplete))
+}
+
+fn move_exit_code(moved: &MoveOutcome, incomplete: IncompleteArgs) -> ExitCode {
+    // The leader continues a slow move, but a workload that no node can take stays where it is.
+    if moved.unplaced.is_empty() {
+        incomplete.exit_code(moved.is_complete())
+    } else {
+        exit::FAILED.into()
+    }
+}
+
+fn print_moved(output: Output, moved: &MoveOutcome) -> Result<()> {
     if output == Output::Json {
         print_json(&json!(moved))?;
     } else {
@@ -159,7 +176,7 @@ pub fn show_moved(output: Output, moved: &MoveOutcome) -> Result<ExitCode> {
         for step in moved.missing.iter().chain(&moved.unplaced) {
             text += &format!("NOT DONE {step}\n");
         }
-        print(&(text + &unreachable(&moved.unreachable)))?;
+        print!("{text}{}", unreachable(&moved.unreachable));
     }
-    Ok(crate::exit::success_if(moved.is_complete()))
+    Ok(())
 }

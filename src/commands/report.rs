@@ -1,7 +1,6 @@
 //! `watchfire evidence`: evidence for an audit.
 
-use crate::exit;
-use crate::options::parse_time;
+use crate::options::{IncompleteArgs, parse_time};
 use crate::output_file::{Kind, OutputFile};
 use crate::prompt::{ClusterArgs, emit};
 use admin::FindingSource;
@@ -22,7 +21,7 @@ Examples:
   watchfire evidence --controls soc2 --since 2026-01-01 --until 2026-04-01
   watchfire evidence --controls pci --since 90d --out evidence/
 
-Exit codes: 0 done, 1 failed or a node is missing from the evidence.";
+Exit codes: 0 done, 1 failed, 5 the evidence is incomplete.";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
@@ -42,6 +41,8 @@ pub struct Arguments {
     /// Directory for the PDF and the CSV file
     #[arg(long, value_name = "DIR", default_value = ".")]
     out: PathBuf,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -91,5 +92,5 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
             csv.display()
         )
     })?;
-    Ok(exit::success_if(evidence.incomplete.is_empty()))
+    Ok(args.incomplete.exit_code(evidence.incomplete.is_empty()))
 }

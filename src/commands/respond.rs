@@ -7,23 +7,25 @@
 //! recorded answer. An effect is a change that a run has made elsewhere, such as a blocked address.
 
 pub(super) mod checks;
+mod outcome;
 mod progress;
 mod run_text;
 
-use crate::options::TimeUnit;
-use crate::prompt::{ClusterArgs, Output, emit, print, print_json};
-use admin::CommitOutcome;
-use anyhow::{Context, Result};
+use crate::options::{IncompleteArgs, TimeUnit};
+use crate::prompt::{ClusterArgs, emit};
+use admin::{ClusterClient, CommitOutcome};
+use anyhow::{Context, Result, ensure};
 use checks::Checks;
 use clap::{Args, Subcommand};
 use formatting::visible;
 use response_service::message::{
     AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, QueuedResponse, StartRunRequest,
 };
-use run_text::{format_outcome, format_run, format_run_details, format_undo};
+use run_text::{format_run, format_run_details};
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::PathBuf;
+use std::process::ExitCode;
 use std::time::Duration;
 
 /// The time for which `setup` waits for the checks of the integrations.
@@ -47,8 +49,13 @@ Examples:
   watchfire respond stop-all             stop all responses until `resume`";
 
 const RUN_HELP: &str = "\
-Waits up to five seconds for the result, except with `--output json`. The exit code is 0 once the
-run has started, even if it then fails.";
+Waits up to five seconds for the result. A run that takes longer, or that waits for an approval,
+continues in the background: do not start it again, but follow it with `watchfire respond show RUN`.
+
+Exit codes: 0 succeeded, 1 failed, 5 pending.";
+
+const SETUP_HELP: &str = "\
+Exit codes: 0 saved and checked, 1 not saved, 5 saved, but an integration is not ready.";
 
 const STOPPED_NOTICE: &str =
     "all responses are stopped; resume them with `watchfire respond resume`";
@@ -59,9 +66,15 @@ pub(super) const EXAMPLE: &str = include_str!("../../content/playbooks/response.
 #[command(after_help = AFTER_HELP)]
 pub enum RespondCommand {
     /// Configure response integrations and guardrails for all nodes
+    #[command(after_help = SETUP_HELP)]
     Setup(SetupArgs),
     /// Check the credentials and rights of the integrations, without changing anything
-    Check(ClusterArgs),
+    Check {
+        #[command(flatten)]
+        incomplete: IncompleteArgs,
+        #[command(flatten)]
+        common: ClusterArgs,
+    },
     /// Recommend playbooks for a finding, or for each party of an incident, with reasons
     Propose {
         /// Finding or incident ID
@@ -82,21 +95,34 @@ pub enum RespondCommand {
     Plan(RunArgs),
     /// Run a playbook
     #[command(after_help = RUN_HELP)]
-    Run(RunArgs),
+    Run {
+        #[command(flatten)]
+        args: RunArgs,
+        #[command(flatten)]
+        incomplete: IncompleteArgs,
+    },
     /// List runs, newest first
     List(ClusterArgs),
     /// Show a run's steps, effects and pending questions
     Show(RunIdArgs),
     /// Approve a run's pending action
-    Approve(ReplyArgs),
+    #[command(after_help = RUN_HELP)]
+    Approve(ProceedArgs),
     /// Reject a run's pending action
     Reject(ReplyArgs),
     /// Mark a manual step as completed
     Done(ReplyArgs),
     /// Retry an action whose outcome is unknown
-    Again(ReplyArgs),
+    #[command(after_help = RUN_HELP)]
+    Again(ProceedArgs),
     /// Stop a run and undo its actions; also works on finished runs
-    Undo(RunIdArgs),
+    #[command(after_help = RUN_HELP)]
+    Undo {
+        #[command(flatten)]
+        args: RunIdArgs,
+        #[command(flatten)]
+        incomplete: IncompleteArgs,
+    },
     /// Stop all responses
     StopAll(ClusterArgs),
     /// Resume responses after stop-all
@@ -111,6 +137,11 @@ pub struct SetupArgs {
     /// Print a sample configuration
     #[arg(long)]
     example: bool,
+    /// Remove the cluster's integrations that the file lacks, such as one from the console
+    #[arg(long)]
+    replace: bool,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -159,6 +190,15 @@ pub struct ReplyArgs {
     common: ClusterArgs,
 }
 
+/// The options of an answer that lets a run take an action.
+#[derive(Args)]
+pub struct ProceedArgs {
+    #[command(flatten)]
+    reply: ReplyArgs,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
+}
+
 /// Parses `address=192.0.2.7` or `__address__=192.0.2.7` into a CACAO variable name and a value.
 pub fn parse_variable(text: &str) -> Result<(String, String), String> {
     let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE")?;
@@ -166,58 +206,80 @@ pub fn parse_variable(text: &str) -> Result<(String, String), String> {
     Ok((name, value.to_owned()))
 }
 
-pub async fn run(command: &RespondCommand) -> Result<()> {
+pub async fn run(command: &RespondCommand) -> Result<ExitCode> {
     match command {
-        RespondCommand::Setup(args) => setup(args).await,
-        RespondCommand::Check(common) => checks::check(common).await,
-        RespondCommand::Propose { finding, common } => propose(finding, common).await,
-        RespondCommand::Queue { hours, common } => queue(*hours, common).await,
-        RespondCommand::Plan(args) => plan(args).await,
-        RespondCommand::Run(args) => start(args).await,
-        RespondCommand::List(common) => list(common).await,
+        RespondCommand::Setup(args) => return setup(args).await,
+        RespondCommand::Check { incomplete, common } => {
+            return checks::check(common, *incomplete).await;
+        }
+        RespondCommand::Run { args, incomplete } => {
+            return outcome::start(start_request(args), &args.common, *incomplete).await;
+        }
+        RespondCommand::Undo { args, incomplete } => {
+            return outcome::undo(&args.run, &args.common, *incomplete).await;
+        }
+        RespondCommand::Approve(args) => return proceed(args, AnswerKind::Approve).await,
+        RespondCommand::Again(args) => return proceed(args, AnswerKind::Again).await,
+        RespondCommand::Reject(args) => send_reply(args, AnswerKind::Reject).await?,
+        RespondCommand::Done(args) => send_reply(args, AnswerKind::Done).await?,
+        RespondCommand::Propose { finding, common } => propose(finding, common).await?,
+        RespondCommand::Queue { hours, common } => queue(*hours, common).await?,
+        RespondCommand::Plan(args) => plan(args).await?,
+        RespondCommand::List(common) => list(common).await?,
         RespondCommand::Show(args) => {
             let run = args.common.open()?.get_run(&args.run).await?;
-            emit(args.common.output, &json!(run), || format_run_details(&run))
+            emit(args.common.output, &json!(run), || format_run_details(&run))?;
         }
-        RespondCommand::Approve(args) => send_reply(args, AnswerKind::Approve).await,
-        RespondCommand::Reject(args) => send_reply(args, AnswerKind::Reject).await,
-        RespondCommand::Done(args) => send_reply(args, AnswerKind::Done).await,
-        RespondCommand::Again(args) => send_reply(args, AnswerKind::Again).await,
-        RespondCommand::Undo(args) => undo(args).await,
-        RespondCommand::StopAll(common) => set_stopped(common, true).await,
-        RespondCommand::Resume(common) => set_stopped(common, false).await,
+        RespondCommand::StopAll(common) => set_stopped(common, true).await?,
+        RespondCommand::Resume(common) => set_stopped(common, false).await?,
     }
+    Ok(ExitCode::SUCCESS)
 }
 
-async fn setup(args: &SetupArgs) -> Result<()> {
+async fn setup(args: &SetupArgs) -> Result<ExitCode> {
     let Some(file) = args.file.as_ref().filter(|_| !args.example) else {
         print!("{EXAMPLE}");
-        return Ok(());
+        return Ok(ExitCode::SUCCESS);
     };
     let name = || file.display().to_string();
     let text = std::fs::read(file).with_context(name)?;
     let cluster = args.common.open()?;
-    // The console can add an integration that the file lacks.
-    let before = cluster.integration_names().await.unwrap_or_default();
+    if !args.replace {
+        check_keeps_integrations(&cluster, &text).await.with_context(name)?;
+    }
     cluster.configure_responses(&text).await.with_context(name)?;
 
-    // The configuration is saved, so the command succeeds whatever becomes of the checks.
-    let checks = Checks::run(&cluster, SETUP_WAIT).await.unwrap_or_else(|error| {
-        eprintln!("warning: cannot check the integrations: {error}");
-        Checks::default()
-    });
-    if let Ok(after) = cluster.integration_names().await {
-        for removed in before.difference(&after) {
-            eprintln!(
-                "warning: removed the integration {}, which the file lacks",
-                visible(removed)
-            );
-        }
-    }
+    let checks = Checks::run(&cluster, SETUP_WAIT).await;
+    let checks = checks.unwrap_or_else(|error| Checks::not_run(&error));
     emit(args.common.output, &json!({ "set": file, "problems": checks.problems }), || {
         let saved = "response configuration saved for all nodes".to_owned();
         [vec![saved], checks.lines()].concat().join("\n")
-    })
+    })?;
+    Ok(args.incomplete.exit_code(checks.problems.is_empty()))
+}
+
+/// Fails if the cluster has an integration that the configuration in `text` lacks. Its credentials
+/// cannot be read back, and its actions could no longer be undone.
+async fn check_keeps_integrations(cluster: &ClusterClient, text: &[u8]) -> Result<()> {
+    // The node refuses a file with a syntax error, in words that quote no secret.
+    let Ok(config) = toml::from_slice::<toml::Table>(text) else { return Ok(()) };
+    let kept = config.get("site").and_then(|site| site.get("actuators"));
+
+    let current = cluster.integration_names(SETUP_WAIT).await;
+    let current =
+        current.context("cannot list the current integrations; retry, or pass --replace")?;
+    let removed: Vec<String> = current
+        .iter()
+        .filter(|name| kept.is_none_or(|kept| kept.get(name.as_str()).is_none()))
+        .map(|name| visible(name))
+        .collect();
+    ensure!(
+        removed.is_empty(),
+        "it lacks integrations that the cluster has: {}; add them to the file, or pass --replace \
+         to remove them",
+        removed.join(", ")
+    );
+    Ok(())
 }
 
 fn start_request(args: &RunArgs) -> StartRunRequest {
@@ -312,48 +374,6 @@ async fn plan(args: &RunArgs) -> Result<()> {
     })
 }
 
-async fn start(args: &RunArgs) -> Result<()> {
-    let cluster = args.common.open()?;
-    let id = cluster.start_run(start_request(args), "").await?;
-    if args.common.output == Output::Json {
-        return print_json(&json!({ "run": id }));
-    }
-
-    // The ID comes first, so that a user who interrupts the wait can still undo the run.
-    print(&format!("run {id} started\n"))?;
-    if cluster.are_responses_stopped().await.is_ok_and(|is_stopped| is_stopped) {
-        return print(&format!("its actions are on hold, because {STOPPED_NOTICE}\n"));
-    }
-
-    let outcome = match progress::wait_until_idle(&cluster, &id).await {
-        Ok(run) => format_outcome(&run),
-        // The command still succeeds, or a script might start the playbook a second time.
-        Err(error) => format_unknown_result(&id, &error),
-    };
-    print(&(outcome + "\n"))
-}
-
-async fn undo(args: &RunIdArgs) -> Result<()> {
-    let cluster = args.common.open()?;
-    cluster.stop_run(&args.run, "").await?;
-    if args.common.output == Output::Json {
-        return print_json(&json!({ "stopped": args.run }));
-    }
-
-    let outcome = match progress::wait_for_undo(&cluster, &args.run).await {
-        Ok(run) => format_undo(&run),
-        Err(error) => format_unknown_result(&args.run, &error),
-    };
-    print(&(outcome + "\n"))
-}
-
-fn format_unknown_result(id: &str, error: &anyhow::Error) -> String {
-    format!(
-        "cannot read the run's result: {}\ndetails: watchfire respond show {id}",
-        visible(&error.to_string())
-    )
-}
-
 async fn list(common: &ClusterArgs) -> Result<()> {
     let cluster = common.open()?;
     let all = cluster.runs().await?;
@@ -377,14 +397,22 @@ pub fn format_plan(plan: &PlaybookPlan, indent: &str) -> String {
     steps.chain(problems).collect()
 }
 
-async fn send_reply(args: &ReplyArgs, answer: AnswerKind) -> Result<()> {
-    let reply = AnswerRequest {
+fn answer_request(args: &ReplyArgs, answer: AnswerKind) -> AnswerRequest {
+    AnswerRequest {
         question: args.question.clone(),
         answer,
         reason: args.reason.clone(),
         values: args.values.iter().cloned().collect(),
-    };
-    args.common.open()?.answer_run(&args.run, reply, "").await?;
+    }
+}
+
+async fn proceed(args: &ProceedArgs, answer: AnswerKind) -> Result<ExitCode> {
+    let ProceedArgs { reply, incomplete } = args;
+    outcome::proceed(&reply.run, answer_request(reply, answer), &reply.common, *incomplete).await
+}
+
+async fn send_reply(args: &ReplyArgs, answer: AnswerKind) -> Result<()> {
+    args.common.open()?.answer_run(&args.run, answer_request(args, answer), "").await?;
 
     let run = &args.run;
     emit(args.common.output, &json!({ "answered": run }), || {

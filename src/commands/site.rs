@@ -1,7 +1,8 @@
 //! `watchfire site`: lists, adds, changes, moves and removes sites.
 
 use crate::commands::region::{show_moved, show_plan, unreachable};
-use crate::prompt::{ClusterArgs, Output, emit, print, print_json};
+use crate::options::IncompleteArgs;
+use crate::prompt::{ClusterArgs, Output, emit, print_json};
 use admin::{FailoverRegions, NewSite, SiteStatus, SitesStatus};
 use anyhow::Result;
 use clap::{Args, Subcommand};
@@ -24,7 +25,7 @@ Examples:
   watchfire site set eu --overflow true                let it move there under overload, too
   watchfire site move paris --to eu-2                  move it, and make that region its home
 
-Exit codes: 0 done, 1 failed, or a site has no active owner.";
+Exit codes: 0 done, 1 failed or a site has no active owner, 5 a move is still pending.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -90,6 +91,8 @@ pub struct MoveArgs {
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
+    incomplete: IncompleteArgs,
+    #[command(flatten)]
     common: ClusterArgs,
 }
 
@@ -104,11 +107,11 @@ pub struct RemoveArgs {
 pub async fn run(command: &SiteCommand) -> Result<ExitCode> {
     match command {
         SiteCommand::List(common) => list(common).await,
-        SiteCommand::Move(MoveArgs { name, to, plan: true, common }) => {
+        SiteCommand::Move(MoveArgs { name, to, plan: true, common, .. }) => {
             show_plan(common.output, &common.open()?.plan_site_move(name, to).await?)
         }
-        SiteCommand::Move(MoveArgs { name, to, plan: false, common }) => {
-            show_moved(common.output, &common.open()?.move_site(name, to).await?)
+        SiteCommand::Move(MoveArgs { name, to, plan: false, incomplete, common }) => {
+            show_moved(common.output, &common.open()?.move_site(name, to).await?, *incomplete)
         }
         SiteCommand::Add(args) => {
             let site = NewSite {
@@ -148,9 +151,9 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
         print_json(&json!(status))?;
     } else if status.enabled {
         let tables = sites_table(&status)? + &nodes_table(&status)?;
-        print(&(tables + &unreachable(&status.unreachable)))?;
+        print!("{tables}{}", unreachable(&status.unreachable));
     } else {
-        print("no sites yet: events are routed by entity until every member is upgraded\n")?;
+        println!("no sites yet: events are routed by entity until every member is upgraded");
     }
     Ok(crate::exit::success_if(status.sites.values().all(|site| site.served)))
 }

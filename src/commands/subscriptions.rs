@@ -4,7 +4,7 @@ use super::notify::read_secret;
 use super::rules::{SIGMAHQ, SIGMAHQ_LICENSE, sigmahq_url};
 use super::search::with_spinner;
 use crate::documents::print_adoption;
-use crate::options::TimeUnit;
+use crate::options::{IncompleteArgs, TimeUnit};
 use crate::prompt::{ClusterArgs, emit};
 use admin::ClusterClient;
 use anyhow::{Context as _, Result, bail};
@@ -17,6 +17,7 @@ use host::tls::{TlsFiles, TlsOptions};
 use notify::secret::Secret;
 use serde_json::json;
 use std::path::PathBuf;
+use std::process::ExitCode;
 use subscriptions::config::{ContentKind, DEFAULT_LOOK_BACK_DAYS, SubscriptionSpec};
 use subscriptions::message::SubscriptionView;
 use vault::signing::PublicKey;
@@ -50,6 +51,8 @@ pub enum SubscriptionsCommand {
         /// Accept this download even if it lacks most of the current version
         #[arg(long)]
         force: bool,
+        #[command(flatten)]
+        incomplete: IncompleteArgs,
     },
     /// Remove a subscription and its secrets, but not its content
     Remove(NameArgs),
@@ -109,6 +112,11 @@ pub struct SourceArgs {
     /// CA certificates in PEM to trust, in addition to the system's
     #[arg(long, value_name = "FILE")]
     authorities: Option<PathBuf>,
+    /// Replace a subscription of this name that downloads from another host
+    #[arg(long)]
+    replace: bool,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -121,35 +129,40 @@ pub struct NameArgs {
     common: ClusterArgs,
 }
 
-pub async fn run(command: &SubscriptionsCommand) -> Result<()> {
+pub async fn run(command: &SubscriptionsCommand) -> Result<ExitCode> {
     match command {
-        SubscriptionsCommand::Add(command) => add(command).await,
+        SubscriptionsCommand::Add(command) => return add(command).await,
         SubscriptionsCommand::List(common) => {
             let all = common.open()?.subscriptions().await?;
             emit(common.output, &json!({ "subscriptions": all }), || match &all[..] {
                 [] => "no subscriptions; see `watchfire subscriptions add --help`".into(),
                 all => all.iter().map(describe).collect::<Vec<_>>().join("\n"),
-            })
+            })?;
         }
-        SubscriptionsCommand::Refresh { subscription: NameArgs { name, common }, force } => {
+        SubscriptionsCommand::Refresh {
+            subscription: NameArgs { name, common },
+            force,
+            incomplete,
+        } => {
             let cluster = common.open()?;
             if *force {
                 cluster.force_subscription_refresh(name).await?;
             } else {
                 cluster.refresh_subscription(name).await?;
             }
-            report_refresh(&cluster, name, common).await
+            return report_refresh(&cluster, name, common, *incomplete).await;
         }
         SubscriptionsCommand::Remove(NameArgs { name, common }) => {
             common.open()?.remove_subscription(name).await?;
             emit(common.output, &json!({ "removed": name }), || {
                 format!("removed subscription {name}; its content stays until you remove it too")
-            })
+            })?;
         }
     }
+    Ok(ExitCode::SUCCESS)
 }
 
-async fn add(command: &AddCommand) -> Result<()> {
+async fn add(command: &AddCommand) -> Result<ExitCode> {
     let (AddCommand::Indicators { source, .. }
     | AddCommand::Rules { source, .. }
     | AddCommand::Pack { source, .. }
@@ -172,11 +185,17 @@ async fn add(command: &AddCommand) -> Result<()> {
 
     let cluster = source.common.open()?;
     let existing = cluster.subscriptions().await?.into_iter().find(|own| own.name == source.name);
-    if let Some(other) = existing.filter(|other| other.kind != kind.name()) {
+    if let Some(other) = existing.as_ref().filter(|other| other.kind != kind.name()) {
         bail!("subscription {} is for {}; choose another name", other.name, other.kind);
     }
-    cluster.put_subscription(&source.name, source.spec(kind, url)?).await?;
-    report_refresh(&cluster, &source.name, &source.common).await
+    let spec = source.spec(kind, url)?;
+    if let Some(other) = existing.filter(|other| !source.replace && other.host != spec.host()) {
+        let SubscriptionView { name, host, .. } = other;
+        bail!("subscription {name} downloads from {host}; choose another name, or pass --replace");
+    }
+
+    cluster.put_subscription(&source.name, spec).await?;
+    report_refresh(&cluster, &source.name, &source.common, source.incomplete).await
 }
 
 impl SourceArgs {
@@ -198,17 +217,24 @@ impl SourceArgs {
     }
 }
 
-/// Waits for a refresh, and fails unless it succeeds.
-async fn report_refresh(cluster: &ClusterClient, name: &str, common: &ClusterArgs) -> Result<()> {
+/// Waits for a refresh, and fails if it does.
+async fn report_refresh(
+    cluster: &ClusterClient,
+    name: &str,
+    common: &ClusterArgs,
+    incomplete: IncompleteArgs,
+) -> Result<ExitCode> {
     let view = with_spinner(cluster.wait_for_subscription(name)).await?;
     if view.is_pending {
-        bail!("{name} is still waiting for its download; see `watchfire subscriptions list`");
+        emit(common.output, &json!(view), || describe(&view))?;
+        return Ok(incomplete.exit_code(false));
     }
     if let (Some(_), Some(warning)) = (&view.problem, view.warnings().next()) {
         bail!("subscription {name} is saved and will be tried again, but it failed: {warning}");
     }
     print_adoption(cluster).await?;
-    emit(common.output, &json!(view), || describe(&view))
+    emit(common.output, &json!(view), || describe(&view))?;
+    Ok(ExitCode::SUCCESS)
 }
 
 fn describe(view: &SubscriptionView) -> String {

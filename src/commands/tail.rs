@@ -6,6 +6,7 @@
 //! which the client acknowledges so that they are not delivered again.
 
 use crate::api_client::{api_key, base_url, tls_options};
+use crate::options::IncompleteArgs;
 use anyhow::{Context, Error, Result, anyhow, bail};
 use clap::Args;
 use formatting::visible;
@@ -14,6 +15,7 @@ use serde_json::{Value, json};
 use std::io::{self, Read, Write};
 use std::net::{TcpStream, ToSocketAddrs as _};
 use std::path::PathBuf;
+use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 use tungstenite::client::IntoClientRequest as _;
@@ -77,6 +79,8 @@ pub struct Arguments {
     /// Exit after this many findings
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     count: Option<u64>,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
@@ -118,13 +122,22 @@ struct Tail<'a> {
     printed: u64,
     /// Whether any connection has had its subscription confirmed.
     has_subscribed: bool,
+    /// Whether a node has reported that it skipped findings.
+    has_missed: bool,
 }
 
-pub fn run(arguments: &Arguments) -> Result<()> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     let urls = arguments.url.iter().map(|url| base_url(url)).collect::<Result<Vec<_>>>()?;
     let tls = Arc::new(tls_options(arguments.ca.as_deref())?.client_config().map_err(Error::msg)?);
-    let mut tail =
-        Tail { arguments, key: api_key()?, tls, position: None, printed: 0, has_subscribed: false };
+    let mut tail = Tail {
+        arguments,
+        key: api_key()?,
+        tls,
+        position: None,
+        printed: 0,
+        has_subscribed: false,
+        has_missed: false,
+    };
 
     for (attempt, url) in urls.iter().cycle().enumerate() {
         match tail.follow(url) {
@@ -140,7 +153,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         }
         std::thread::sleep(RETRY_DELAY);
     }
-    Ok(())
+    Ok(arguments.incomplete.exit_code(!tail.has_missed))
 }
 
 impl Tail<'_> {
@@ -244,6 +257,7 @@ impl Tail<'_> {
                 }
                 "acked" if message["sequence"] == unconfirmed => unconfirmed = Value::Null,
                 "lagged" | "resync" => {
+                    self.has_missed = true;
                     eprintln!("watchfire: some {topic}s were missed; --consumer prevents that");
                 }
                 _ => {}

@@ -1,5 +1,6 @@
 //! `watchfire tenants`: manages the customers that share a cluster.
 
+use crate::options::AllNodesArgs;
 use crate::prompt::{ClusterArgs, emit};
 use admin::{ClusterClient, Gathered};
 use anyhow::{Context as _, Result, bail};
@@ -15,6 +16,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
+use std::process::ExitCode;
 use std::time::Duration;
 use tenancy::TenantStatus;
 
@@ -43,7 +45,7 @@ pub enum TenantsCommand {
         #[arg(long, value_name = "DATE", value_parser = parse_period)]
         period: Option<String>,
         #[command(flatten)]
-        common: ClusterArgs,
+        nodes: AllNodesArgs,
     },
     /// Add a tenant
     Add(SettingsArgs),
@@ -115,21 +117,22 @@ pub struct GuestArgs {
     common: ClusterArgs,
 }
 
-pub async fn run(command: &TenantsCommand) -> Result<()> {
+pub async fn run(command: &TenantsCommand) -> Result<ExitCode> {
     match command {
-        TenantsCommand::List { period, common } => list(period.as_deref(), common).await,
-        TenantsCommand::Add(args) => put(args, true).await,
-        TenantsCommand::Set(args) => put(args, false).await,
-        TenantsCommand::Grant { guest, role } => grant(guest, Some(*role)).await,
-        TenantsCommand::Revoke(guest) => grant(guest, None).await,
+        TenantsCommand::List { period, nodes } => return list(period.as_deref(), nodes).await,
+        TenantsCommand::Add(args) => put(args, true).await?,
+        TenantsCommand::Set(args) => put(args, false).await?,
+        TenantsCommand::Grant { guest, role } => grant(guest, Some(*role)).await?,
+        TenantsCommand::Revoke(guest) => grant(guest, None).await?,
         TenantsCommand::Remove { name, yes, common } => {
             if !yes {
                 bail!("this deletes all data of {name} on all nodes; repeat it with --yes");
             }
             common.open()?.propose(Command::RemoveTenant { name: name.as_str().into() }).await?;
-            emit(common.output, &json!({ "removed": name }), || format!("removed tenant {name}"))
+            emit(common.output, &json!({ "removed": name }), || format!("removed tenant {name}"))?;
         }
     }
+    Ok(ExitCode::SUCCESS)
 }
 
 /// Returns the title, colour and logo of the client's tenant. The title defaults to its name.
@@ -248,6 +251,9 @@ async fn grant(args: &GuestArgs, role: Option<Role>) -> Result<()> {
     }
 
     let name = guest_name(&args.user);
+    if role.is_some() {
+        check_unlocked(&cluster, &name, &args.tenants).await?;
+    }
     let command = match role {
         Some(role) => Command::PutUser { name, role, locked: false, now: admin::now() },
         None => Command::RemoveUser(name),
@@ -261,6 +267,24 @@ async fn grant(args: &GuestArgs, role: Option<Role>) -> Result<()> {
         let role = role.map_or("no role".into(), |role| format!("role {role}"));
         format!("{user} has {role} in {}", formatting::list(&args.tenants))
     })
+}
+
+/// Fails if one of the tenants has locked this guest out, which a grant would undo.
+async fn check_unlocked(cluster: &ClusterClient, guest: &str, tenants: &[String]) -> Result<()> {
+    let known = cluster.tenants().await?.found;
+    for tenant in tenants {
+        if !known.contains_key(tenant.as_str()) {
+            return Err(admin::Error::unknown("tenant", tenant, known.keys()).into());
+        }
+        if cluster.for_tenant(tenant).access().await?.is_locked(guest) {
+            let guest = visible(guest);
+            bail!(
+                "tenant {tenant} has locked {guest}; to overrule that, run `watchfire --tenant \
+                 {tenant} access unlock {guest}`"
+            );
+        }
+    }
+    Ok(())
 }
 
 fn to_json(name: &str, status: &TenantStatus, period: &str) -> Value {
@@ -277,7 +301,8 @@ fn to_json(name: &str, status: &TenantStatus, period: &str) -> Value {
     })
 }
 
-async fn list(period: Option<&str>, common: &ClusterArgs) -> Result<()> {
+async fn list(period: Option<&str>, nodes: &AllNodesArgs) -> Result<ExitCode> {
+    let AllNodesArgs { incomplete, common } = nodes;
     let today = formatting::time(admin::now());
     let period = period.unwrap_or(&today[.."2026-12".len()]);
     let Gathered { found: all, missing } = common.open()?.tenants().await?;
@@ -288,7 +313,8 @@ async fn list(period: Option<&str>, common: &ClusterArgs) -> Result<()> {
     let tenants: Vec<Value> =
         all.iter().map(|(name, status)| to_json(name, status, period)).collect();
     let value = json!({ "period": period, "tenants": tenants, "unreachable": missing });
-    emit(common.output, &value, || table(&all, period))
+    emit(common.output, &value, || table(&all, period))?;
+    Ok(incomplete.exit_code(missing.is_empty()))
 }
 
 fn table(all: &BTreeMap<Text, TenantStatus>, period: &str) -> String {

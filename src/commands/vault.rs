@@ -4,6 +4,7 @@
 //! or `rotate`, each node migrates: it rewrites its existing files in the background.
 
 use crate::exit;
+use crate::options::{AllNodesArgs, IncompleteArgs};
 use crate::prompt::{ClusterArgs, Stall, emit, progress_bar};
 use admin::{ClusterClient, NodeResults};
 use anyhow::{Context as _, Result, bail};
@@ -33,7 +34,7 @@ Examples:
   watchfire vault rotate                        replace all data keys
   watchfire vault keygen --add eu-1.vault-key   add a master key, which `rotate` then applies
 
-Exit codes: 0 all nodes are done, 1 a node failed, is unreachable or is still migrating.";
+Exit codes: 0 all nodes are done, 1 a node failed, 5 a node is unreachable or is still migrating.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -47,7 +48,7 @@ pub enum VaultCommand {
         change: ChangeArgs,
     },
     /// Show what each node encrypts, and the master keys that it needs
-    Status(ClusterArgs),
+    Status(AllNodesArgs),
     /// Reload the master keys, and encrypt everything again with new data keys
     Rotate(ChangeArgs),
     /// Create a file with a random key
@@ -74,6 +75,8 @@ pub struct ChangeArgs {
     #[arg(long)]
     no_wait: bool,
     #[command(flatten)]
+    incomplete: IncompleteArgs,
+    #[command(flatten)]
     common: ClusterArgs,
 }
 
@@ -91,8 +94,8 @@ pub async fn run(command: &VaultCommand) -> Result<ExitCode> {
             let generation = cluster.rotate_vault().await?;
             return wait(&cluster, change, |status| status.generation >= generation).await;
         }
-        VaultCommand::Status(common) => {
-            return report(common, &common.open()?.vault_status().await?);
+        VaultCommand::Status(AllNodesArgs { incomplete, common }) => {
+            return report(common, *incomplete, &common.open()?.vault_status().await?);
         }
         VaultCommand::Keygen { file, add } => keygen(file, *add)?,
         VaultCommand::Decrypt { file, key_file } => decrypt(file, key_file)?,
@@ -174,13 +177,17 @@ async fn wait(
             || reachable().all(|status| status.complete || status.error.is_some())
         {
             bar.finish_and_clear();
-            return report(&change.common, &nodes);
+            return report(&change.common, change.incomplete, &nodes);
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-fn report(common: &ClusterArgs, nodes: &NodeResults<VaultStatus>) -> Result<ExitCode> {
+fn report(
+    common: &ClusterArgs,
+    incomplete: IncompleteArgs,
+    nodes: &NodeResults<VaultStatus>,
+) -> Result<ExitCode> {
     let value = |result: &Result<_, admin::Error>| match result {
         Ok(status) => json!(status),
         Err(error) => json!({ "unreachable": error.to_string() }),
@@ -194,8 +201,11 @@ fn report(common: &ClusterArgs, nodes: &NodeResults<VaultStatus>) -> Result<Exit
         nodes.iter().map(line).collect::<Vec<_>>().join("\n")
     })?;
 
-    let is_done = |status: &VaultStatus| status.complete && status.error.is_none();
-    Ok(exit::success_if(nodes.values().all(|result| result.as_ref().is_ok_and(is_done))))
+    if nodes.values().flatten().any(|status| status.error.is_some()) {
+        return Ok(exit::FAILED.into());
+    }
+    let is_done = nodes.values().all(|result| result.as_ref().is_ok_and(|status| status.complete));
+    Ok(incomplete.exit_code(is_done))
 }
 
 fn describe(status: &VaultStatus) -> String {

@@ -1,7 +1,8 @@
 //! `watchfire workload`: lists workloads and their owners, and moves workloads between nodes.
 
 use crate::commands::region::{show_moved, show_plan, unreachable};
-use crate::prompt::{ClusterArgs, Output, print, print_json, yes_no};
+use crate::options::IncompleteArgs;
+use crate::prompt::{ClusterArgs, Output, print_json, yes_no};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use serde_json::json;
@@ -17,7 +18,7 @@ Examples:
   watchfire workload move 17 --to us-2 --plan   preview the move
   watchfire workload move 17 --to us-2          move it, and make that region its home
 
-Exit codes: 0 done, 1 failed, or a workload has no active owner.";
+Exit codes: 0 done, 1 failed or a workload has no active owner, 5 a move is still pending.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -38,6 +39,8 @@ pub struct MoveArgs {
     /// Show each step without changing anything
     #[arg(long)]
     plan: bool,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -66,7 +69,7 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
                 workload.shards, workload.home, workload.failover, workload.epoch
             );
         }
-        print(&(text + &unreachable(&status.unreachable)))?;
+        print!("{text}{}", unreachable(&status.unreachable));
     }
 
     let served = all.values().all(|workload| workload.served);
@@ -79,5 +82,5 @@ async fn move_workload(args: &MoveArgs) -> Result<ExitCode> {
     if args.plan {
         return show_plan(output, &cluster.plan_move(args.workload, &args.to).await?);
     }
-    show_moved(output, &cluster.move_workload(args.workload, &args.to).await?)
+    show_moved(output, &cluster.move_workload(args.workload, &args.to).await?, args.incomplete)
 }

@@ -71,7 +71,7 @@ fn start_with_all_actors() -> (Cluster, MockService) {
 
     cluster.set_up_responses("");
     cluster.add_playbook("check", 0.5, &json!({ "type": "manual", "command": "Check" }), &service);
-    cluster.run("respond run check");
+    cluster.exits_with(5, "respond run check");
     cluster.run(&format!("notify add hook webhook http://{} --internal", service.address));
     cluster.settle();
     (cluster, service)

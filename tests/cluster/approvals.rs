@@ -1,7 +1,7 @@
 //! Tests of approvals and run history on three nodes, through the console's forms and commands.
 
 use crate::support::cluster::Cluster;
-use crate::support::command::output;
+use crate::support::command::{exits_with, output};
 use crate::support::scenarios::approvals::{crowdsec, request_block};
 use crate::support::session::between;
 use serde_json::json;
@@ -84,20 +84,20 @@ fn approved_block_shows_who_approved_and_undid_it() {
     assert_commands_report_results(&cluster);
 }
 
-/// Asserts that `respond run` and `respond undo` wait for the result, and succeed whatever it is.
+/// Asserts that `respond run` and `respond undo` wait for the result, and report it.
 fn assert_commands_report_results(cluster: &Cluster) {
-    let block = |options: &[&str]| {
-        output(cluster.dir(), &[&["respond", "run", "block address"], options].concat())
+    let block = |code, options: &[&str]| {
+        exits_with(cluster.dir(), code, &[&["respond", "run", "block address"], options].concat())
     };
-    let blocked = block(&["--set=address=203.0.113.77"]);
+    let blocked = block(0, &["--set=address=203.0.113.77"]);
     assert!(blocked.contains("the run succeeded\neffect: "), "{blocked}");
     assert!(blocked.contains("to undo: watchfire respond undo "), "{blocked}");
     assert!(cluster.run("respond list").contains("succeeded block address for 203.0.113.77"));
     let undone = cluster.run(&format!("respond undo {}", between(&blocked, "run ", " started")));
     assert!(undone.contains("the run's actions were undone\neffect: "), "{undone}");
-    let refused = block(&["--set=address=127.0.0.1"]);
+    let refused = block(1, &["--set=address=127.0.0.1"]);
     assert!(refused.contains("the run failed: ") && !refused.contains("to undo"), "{refused}");
-    let waiting = block(&["--set=address=203.0.113.78", "--approval"]);
+    let waiting = block(5, &["--set=address=203.0.113.78", "--approval"]);
     assert!(waiting.contains("watchfire respond approve "), "{waiting}");
 }
 

@@ -91,7 +91,7 @@ fn change_that_times_out_has_an_unknown_outcome() {
             "playbook publish hook.json",
             "indicators add feed list.txt --cluster watchfire-cluster/operator.toml",
             "access key late --role viewer",
-            "cluster flag colour blue",
+            "cluster flag background-quiet never",
         ] {
             scope.spawn(move || {
                 let error = text(&run(dir, &command.split(' ').collect::<Vec<_>>()).stderr);
@@ -115,7 +115,7 @@ fn waiting_runs_hide_secrets_and_leave_room_for_urgent_ones() {
         setup.replace("operators = []", "operators = [\"192.0.2.1\"]"),
     )
     .unwrap();
-    output(dir, &["respond", "setup", "response.toml"]);
+    output(dir, &["respond", "setup", "response.toml", "--allow-incomplete"]);
     output(dir, &["playbook", "publish", "hook.json"]);
     output(dir, &["playbook", "activate", "hook", "1"]);
     let (responder, viewer) = (key(dir, "responder"), key(dir, "viewer"));

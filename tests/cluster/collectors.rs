@@ -373,6 +373,6 @@ fn console_alone_connects_microsoft_365_and_disables_a_stolen_account() {
     assert!(visible.contains("saved collector microsoft-365") && !visible.contains("top&"));
 
     fs::write(cluster.dir().join("response.toml"), "").unwrap();
-    let replaced = cluster.run("respond setup response.toml");
-    assert!(replaced.contains("removed the integration"), "{replaced}");
+    let refused = cluster.exits_with(1, "respond setup response.toml");
+    assert!(refused.contains("lacks integrations that the cluster has: entra"), "{refused}");
 }

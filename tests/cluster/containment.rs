@@ -55,6 +55,21 @@ fn undo(cluster: &Cluster, run: &str) {
     cluster.settle();
 }
 
+/// Asks for an undo that must fail, and returns the report.
+#[track_caller]
+fn fail_to_undo(cluster: &Cluster, run: &str) -> String {
+    let printed = cluster.exits_with(1, &format!("respond undo {run}"));
+    cluster.settle();
+    printed
+}
+
+/// Starts an undo through the API, which does not wait for it.
+fn start_undo(cluster: &Cluster, run: &str) {
+    let (status, body) =
+        cluster.request(0, &format!("POST /api/v1/responses/{run}/undo"), &json!(null));
+    assert!(status < 300, "{body}");
+}
+
 #[test]
 fn account_is_contained_despite_throttling_and_restored_by_its_own_run() {
     let cluster = start_cluster();
@@ -73,7 +88,7 @@ fn account_is_contained_despite_throttling_and_restored_by_its_own_run() {
 
         let second = contain(&cluster, ID);
         assert_shows(&cluster, &second, "was already disabled");
-        undo(&cluster, &first);
+        fail_to_undo(&cluster, &first);
         assert_shows(&cluster, &first, &format!("run {second} also contains this account"));
         undo(&cluster, &second);
         assert!(provider.state().is_disabled);
@@ -96,7 +111,7 @@ fn undo_goes_to_the_integration_that_made_the_change() {
     assert!(old.state().is_disabled);
 
     cluster.set_up_responses(&(category("new") + &new_table));
-    undo(&cluster, &run);
+    fail_to_undo(&cluster, &run);
     assert_shows(&cluster, &run, "integration old made this change");
     assert!(old.state().is_disabled);
 
@@ -116,7 +131,7 @@ fn undo_that_fails_on_one_integration_still_reaches_the_others() {
     cluster.settle();
 
     cluster.set_up_responses(&(table(0) + &table(2)));
-    let printed = cluster.run(&format!("respond undo {run}"));
+    let printed = fail_to_undo(&cluster, &run);
 
     assert!(printed.contains("integration okta1 made this change"), "{printed}");
     assert!(printed.contains("undone on okta2, okta0"), "{printed}");
@@ -174,8 +189,7 @@ fn throttled_undo_yields_to_a_later_run() {
     cluster.settle();
 
     provider.state().throttle_secs = Some(5);
-    // With JSON output, the command does not wait for the undo.
-    cluster.run(&format!("respond undo {first} --output json"));
+    start_undo(&cluster, &first);
     until("the undo is throttled", || (provider.state().throttled_requests > 0).then_some(()));
     let second = contain(&cluster, ID);
 
@@ -202,8 +216,7 @@ fn slow_undo_cannot_enable_the_account_of_a_later_run() {
     cluster.settle();
 
     provider.state().enabling_secs = Some(14);
-    // With JSON output, the command does not wait for the undo.
-    cluster.run(&format!("respond undo {first} --output json"));
+    start_undo(&cluster, &first);
     assert_outlasts_enabling(&cluster, &provider);
 }
 
@@ -384,7 +397,7 @@ fn unusable_integration_is_reported_before_it_is_needed() {
         assert_eq!(cluster.run("respond check").trim(), "people: ready");
 
         provider.state().is_read_only = true;
-        let setup = cluster.run("respond setup response.toml");
+        let setup = cluster.exits_with(5, "respond setup response.toml");
         assert!(setup.contains(missing_right), "{setup}");
         assert!(cluster.run("cluster status").contains(missing_right));
 
@@ -404,7 +417,7 @@ fn failed_check_is_resolved_after_a_restart_that_repairs_it() {
     cluster.add(&format!("soc slack http://{}/ --plain", chat.address));
     let provider = connect(&cluster, Vendor::Okta, &[]);
     provider.state().is_read_only = true;
-    cluster.run("respond setup response.toml");
+    cluster.exits_with(5, "respond setup response.toml");
     chat.wait_for("Integration people has failed its check");
     cluster.wait_for_stored_alerts(|alerts| alerts.contains("people"));
 
@@ -452,7 +465,7 @@ fn undo_does_not_follow_an_integration_to_another_server() {
 
     let second = crowdsec();
     connect(&second);
-    undo(&cluster, run);
+    fail_to_undo(&cluster, run);
 
     assert_shows(&cluster, run, &format!("made this change on http://{}", first.address));
 }

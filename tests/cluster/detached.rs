@@ -105,7 +105,7 @@ impl Regions {
 
     fn set_up(&self, config: &str) -> Result<String, String> {
         fs::write(self.world.dir().join("response.toml"), config).unwrap();
-        self.world.try_operate(&["respond", "setup", "response.toml"])
+        self.world.try_operate(&["respond", "setup", "response.toml", "--allow-incomplete"])
     }
 
     fn call(&self, node: u16, line: &str, body: &Value) -> Value {

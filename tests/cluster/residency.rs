@@ -54,7 +54,8 @@ fn known_values_follow_their_site_to_another_region() {
 
     let incidents = world.json("incidents list");
     let stranger = items(&incidents).find(|incident| incident["entity"] == "kim").unwrap();
-    let shown = world.operate(&format!("incidents show {}", stranger["id"].as_str().unwrap()));
+    let id = stranger["id"].as_str().unwrap();
+    let shown = world.operate(&format!("incidents show {id} --allow-incomplete"));
     let unwrapped = shown.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
         unwrapped.contains(&format!("at this site: {}", ODD_SESSION_FACTS.join(" · "))),

@@ -201,7 +201,7 @@ fn next_owner_continues_the_attack_after_a_failure() {
     cluster.run("send sysmon.json --site eu --to us-1");
     cluster.settle();
     let id = only_incident(&cluster.get(1, "/api/v1/incidents"))["id"].as_str().unwrap().to_owned();
-    let partial = cluster.run(&format!("incidents show {id} --node us-1"));
+    let partial = cluster.exits_with(5, &format!("incidents show {id} --node us-1"));
     assert!(partial.contains("No response from eu-1"), "{partial}");
 
     cluster.nodes.start("eu-1");

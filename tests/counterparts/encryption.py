@@ -207,7 +207,7 @@ def run(cluster):
     followed = {"us-1": '[[logs]]\npath = "../followed.log"\n'}
     cluster.start(lambda name: "[archive]\nseal_secs = 5\n" + followed.get(name, ""))
     cluster.run("notify", "add", "hook", "webhook", hook.url, "--bearer", TOKEN, "--internal")
-    cluster.run("respond", "setup", cluster.write("response.toml", RESPONSE))
+    cluster.run("respond", "setup", "--allow-incomplete", cluster.write("response.toml", RESPONSE))
     cluster.run("playbook", "publish", HERE / "../../content/playbooks/block-address.json")
     cluster.run("rules", "add", cluster.write("rule.yml", RULE), "--name", "own")
     exercise(cluster, hook, 0)

@@ -476,7 +476,7 @@ def check_eviction(release: Release) -> None:
     assert pod.exit_codes == [0] and f"{EU} has handed over its workloads" in log
     until("no workload has stayed", lambda: EU not in release.owners())
     # The founder is normally the leader, so this write needs an election.
-    release.exec("cluster", "flag", "maintenance", "eu")
+    release.exec("cluster", "flag", "maintenance", "eu", "--allow-unknown")
     kubelet.held.clear()
     kubelet.ready(EU)
     assert release.members() == members

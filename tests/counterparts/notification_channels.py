@@ -25,7 +25,7 @@ def certificate(cluster, name, version=1):
 
 
 def add(cluster, name, *arguments):
-    cluster.run("notify", "add", name, *arguments, "--internal")
+    cluster.run("notify", "add", name, *arguments, "--internal", "--replace")
     return cluster.try_run("notify", "test", name)
 
 
@@ -94,13 +94,13 @@ def check_jira(cluster):
 def check_actuator(cluster, tls, pin):
     """Debian's CrowdSec predates allowlists, so this server is a mock."""
     crowdsec = Service(lambda *_: (200, {"token": "t", "allowlisted": True, "reason": "office"}), "127.0.0.2", tls)
-    cluster.run("respond", "setup", cluster.write("response.toml", (
+    cluster.run("respond", "setup", "--allow-incomplete", cluster.write("response.toml", (
         f'[site.actuators.bans]\ntype = "crowdsec"\nurl = "{crowdsec.url}"\nmachine = "w"\npassword = "p"\n'
         f'[site.categories]\nfirewall = ["bans"]\n[site.safety]\noperators = ["192.0.2.1"]\n'
         f'[tls."127.0.0.2:{crowdsec.server_port}"]\npin = "{pin}"\n')))
     cluster.run("playbook", "publish", cluster.write("block.json", cluster.run("playbook", "sample", "block-address")))
     cluster.run("playbook", "activate", "block address", 1)
-    cluster.run("respond", "run", "block address", "--set", "address=203.0.113.7")
+    assert cluster.try_run("respond", "run", "block address", "--set", "address=203.0.113.7").returncode == 1
     [run] = cluster.call("GET", "/api/v1/responses")["runs"]
     until("the ban is refused", lambda: "allowlist (office)" in cluster.run("respond", "show", run["id"]))
     assert f"CONNECT 127.0.0.2:{crowdsec.server_port}" in (cluster.dir / "proxy.log").read_text()

@@ -13,13 +13,13 @@ def activate_samples(cluster: Cluster, *samples: str) -> None:
 
 
 def set_up_responses(cluster: Cluster, config: str) -> None:
-    cluster.run("respond", "setup", cluster.write("response.toml", config))
+    cluster.run("respond", "setup", cluster.write("response.toml", config), "--replace", "--allow-incomplete")
     cluster.settle()
 
 
 def expect_run(cluster: Cluster, playbook: str, option: str, expected: str) -> str:
     """Runs a playbook, whose report must contain `expected`, and returns the run's ID."""
-    run = json.loads(cluster.run("respond", "run", playbook, option, "--output", "json"))["run"]
+    run = json.loads(cluster.try_run("respond", "run", playbook, option, "--output", "json").stdout)["run"]
     cluster.settle()
     shown = cluster.run("respond", "show", run)
     assert expected in shown, f"{option}: {shown}"
@@ -27,5 +27,7 @@ def expect_run(cluster: Cluster, playbook: str, option: str, expected: str) -> s
 
 
 def undo(cluster: Cluster, run: str) -> None:
-    cluster.run("respond", "undo", run)
+    """Asks for an undo. The caller checks its effect, and may expect it to fail."""
+    result = cluster.try_run("respond", "undo", run, "--output", "json")
+    assert json.loads(result.stdout)["stopped"] == run, result
     cluster.settle()

@@ -44,12 +44,13 @@ fn request_block(dir: &Path) {
     fs::write(dir.join("response.toml"), config).unwrap();
     fs::write(dir.join("block.json"), output(dir, &["playbook", "sample", "block-address"]))
         .unwrap();
-    output(dir, &["respond", "setup", "response.toml"]);
+    output(dir, &["respond", "setup", "response.toml", "--allow-incomplete"]);
     output(dir, &["playbook", "publish", "block.json"]);
     output(dir, &["playbook", "activate", "block address", "1"]);
     settle(dir);
     let finding = findings(dir, &["--entity", ATTACKER])[0]["id"].as_str().unwrap().to_owned();
-    output(dir, &["respond", "run", "block address", "--finding", &finding, "--approval"]);
+    let block = ["respond", "run", "block address", "--finding", &finding];
+    output(dir, &[&block[..], &["--approval", "--allow-incomplete"]].concat());
 }
 
 fn check_counts(browser: &Browser<'_>, open: usize) {

@@ -98,7 +98,7 @@ impl Site {
 
     fn configure(&self, config: &str) {
         fs::write(self.dir.join("response.toml"), config).unwrap();
-        self.run(&["respond", "setup", "response.toml"]);
+        self.run(&["respond", "setup", "response.toml", "--allow-incomplete"]);
         self.settle();
     }
 
@@ -160,10 +160,13 @@ fn block_applies_once_despite_kill_and_can_be_undone() {
     assert!(proposed.contains("Block 198.51.100.7 for 60 minutes on edge"), "{proposed}");
     assert_eq!(site.blocks(attacker), 0, "a plan changes nothing");
 
-    // With JSON output, the command does not wait for the change.
-    site.run(&["respond", "run", "block address", "--finding", &finding, "--output", "json"]);
+    // The command waits for the change, so it runs beside the test.
+    let mut block = site.inside(BINARY);
+    block.args(["respond", "run", "block address", "--finding", &finding]);
+    let mut block = block.spawn().unwrap();
     until("the firewall is being changed", || site.dir.join("changing").exists().then_some(()));
     site.kill();
+    assert_eq!(block.wait().unwrap().code(), Some(5), "the result is unknown");
     site.start();
     assert_eq!(site.settled_status(), "succeeded");
     assert_eq!(site.blocks(attacker), 1);
@@ -192,9 +195,11 @@ fn approvals_and_protected_addresses_are_enforced() {
     assert_eq!((site.blocks("198.51.100.7"), site.latest()), (0, Value::Null));
     let replayed = site.run(&["playbook", "replay", "block address", "--days", "0"]);
     assert!(replayed.contains("matched 0 of 0 findings"), "{replayed}");
+    // None of these runs gets as far as a block.
     let start_run = |attacker: &str, more: &[&str]| {
         let finding = site.finding(attacker);
-        site.run(&[&["respond", "run", "block address", "--finding", &finding], more].concat());
+        let block = ["respond", "run", "block address", "--finding", &finding];
+        assert!(!site.try_run(&[&block, more].concat()).status.success());
         site.latest()["id"].as_str().unwrap().to_owned()
     };
     let run = start_run("198.51.100.8", &[]);
@@ -211,7 +216,7 @@ fn approvals_and_protected_addresses_are_enforced() {
     );
     assert_eq!(site.blocks("198.51.100.7"), 0);
     site.run(&["respond", "stop-all"]);
-    site.run(&["respond", "approve", &run]);
+    assert_eq!(site.try_run(&["respond", "approve", &run]).status.code(), Some(5));
     site.settle();
     assert_eq!(site.blocks("198.51.100.7"), 0, "all responses are stopped");
     // Undo does not wait for an action that was never dispatched.
@@ -261,12 +266,13 @@ fn rate_limit_is_approved_expires_and_can_be_undone() {
     let limits = || text(&site.inside("nft").args(["list", "ruleset"]).output().unwrap().stdout);
     let approve = |inputs: &[&str], status: &str| {
         let before = limits().matches("limit rate").count();
-        site.run(&[&["respond", "run", "limit rate"], inputs].concat());
+        site.run(&[&["respond", "run", "limit rate", "--allow-incomplete"], inputs].concat());
         assert_eq!(site.settled_status(), "waiting");
         assert_eq!(limits().matches("limit rate").count(), before);
         let run = site.latest()["id"].as_str().unwrap().to_owned();
-        site.run(&["respond", "approve", &run]);
+        let approved = site.try_run(&["respond", "approve", &run]);
         assert_eq!(site.settled_status(), status);
+        assert_eq!(approved.status.success(), status == "succeeded");
         run
     };
     let first = approve(&["--finding", &finding], "succeeded");

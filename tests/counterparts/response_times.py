@@ -78,7 +78,7 @@ def configure(cluster: Cluster, cloud: Cloud, rules: str = "") -> None:
         script = f'[ -e {firewall.name}.down ] && echo unavailable >&2 && exit 1\nexec nft "$@"\n'
         program = cluster.write(f"{firewall.name}.sh", script)
         config += f'{firewall.name} = {{ type = "nftables", program = ["sh", "{program}"] }}\n'
-    cluster.run("respond", "setup", cluster.write("response.toml", config + rules))
+    cluster.run("respond", "setup", "--allow-incomplete", cluster.write("response.toml", config + rules))
     cluster.settle()
 
 

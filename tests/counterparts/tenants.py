@@ -115,7 +115,7 @@ def check_host_access(cluster, acme):
     assert "--host-access" in acme.try_run(*add).stderr
     marker = cluster.dir / "ran"
     firewall = f'[site.actuators.edge]\ntype = "nftables"\nprogram = ["touch", "{marker}", "--"]\n'
-    acme.run("respond", "setup", cluster.write("response.toml", firewall + '[site.categories]\nfirewall = ["edge"]\n'))
+    acme.run("respond", "setup", "--allow-incomplete", cluster.write("response.toml", firewall + '[site.categories]\nfirewall = ["edge"]\n'))
     acme.run("playbook", "publish", HERE / "../../content/playbooks/block-address.json")
     acme.run("playbook", "activate", "block address", 1)
     send(acme, guesses(AT, "gate2", "root", "198.51.100.7"))

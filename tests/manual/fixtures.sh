@@ -110,7 +110,7 @@ check_finding_query() {
 
 check_responses() {
     is_cluster_running || cluster --regions eu >/dev/null
-    watchfire respond setup "$1" --cluster "$OPERATOR"
+    watchfire respond setup "$1" --replace --allow-incomplete --cluster "$OPERATOR"
 }
 
 # One invalid rule among several is only a warning, so the loaded ones are counted.

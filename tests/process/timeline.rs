@@ -103,7 +103,7 @@ fn export_names_the_events_beyond_the_stored_limit() {
 
     let export = run(temp.path(), &export_arguments(&rows[0]));
 
-    assert_eq!(export.status.code(), Some(1));
+    assert_eq!(export.status.code(), Some(5));
     assert!(text(&export.stderr).contains("lacks 50 of 10,050 events"), "{}", text(&export.stderr));
     let last = parse_rows(&text(&export.stdout)).pop().unwrap();
     assert_eq!(last["timestamp_desc"], "Incomplete timeline");

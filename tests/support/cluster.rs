@@ -2,7 +2,7 @@
 
 use crate::os::TcpStream;
 use crate::os::tempdir;
-use crate::support::command::{run, run_ok, watchfire};
+use crate::support::command::{exits_with, run, run_ok, watchfire};
 use crate::support::http::{API_PORT_OFFSET, http_request, metrics};
 use crate::support::logs::log_cleared;
 use crate::support::mock::MockService;
@@ -72,6 +72,12 @@ impl Cluster {
     /// Runs a command with space-separated arguments, which must succeed, and returns its output.
     pub fn run(&self, arguments: &str) -> String {
         run_ok(watchfire(self.dir()).args(arguments.split(' ')))
+    }
+
+    /// Like [`Self::run`], for a command that must exit with `code`.
+    #[track_caller]
+    pub fn exits_with(&self, code: i32, arguments: &str) -> String {
+        exits_with(self.dir(), code, &arguments.split(' ').collect::<Vec<_>>())
     }
 
     /// Returns the JSON that a command prints, or null.
@@ -164,10 +170,10 @@ impl Cluster {
         self.settle();
     }
 
-    /// Uploads a `response.toml`.
+    /// Uploads a `response.toml`, whose integrations need not pass their checks.
     pub fn set_up_responses(&self, config: &str) {
         std::fs::write(self.dir().join("response.toml"), config).unwrap();
-        self.run("respond setup response.toml");
+        self.run("respond setup response.toml --replace --allow-incomplete");
         self.settle();
     }
 }

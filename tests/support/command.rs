@@ -47,6 +47,15 @@ pub fn output(dir: &Path, arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
+/// Runs a command that must exit with `code`, and returns all of its output.
+#[track_caller]
+pub fn exits_with(dir: &Path, code: i32, arguments: &[&str]) -> String {
+    let output = run(dir, arguments);
+    let printed = text(&output.stdout) + &text(&output.stderr);
+    assert_eq!(output.status.code(), Some(code), "{arguments:?}\n{printed}");
+    printed
+}
+
 /// Runs a command that must succeed, and parses its output as JSON.
 pub fn json(dir: &Path, arguments: &[&str]) -> Value {
     serde_json::from_str(&output(dir, arguments)).unwrap()

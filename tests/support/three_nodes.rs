@@ -199,7 +199,9 @@ impl ThreeNodes {
 
     /// Sets a flag and waits until the write is acknowledged.
     pub fn commit_flag(&mut self, flag: &str) {
-        until("the flag is committed", || self.cluster(&["flag", flag, "1"]).ok());
+        until("the flag is committed", || {
+            self.cluster(&["flag", flag, "1", "--allow-unknown"]).ok()
+        });
         self.flags.insert(flag.to_owned());
     }
 

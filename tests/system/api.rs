@@ -115,7 +115,9 @@ fn any_node_serves_the_api_even_after_the_first_fails() {
     let delete =
         format!("DELETE /api/v1/exceptions/{}", all.2["exceptions"][0]["id"].as_str().unwrap());
     assert_eq!(http_request(third, &delete, &key, &Value::Null).unwrap().0, 204);
-    assert!(run(dir, &["cluster", "flag", "maintenance", "eu"]).status.success());
+    assert!(
+        run(dir, &["cluster", "flag", "maintenance", "eu", "--allow-unknown"]).status.success()
+    );
     let verified = run(dir, &["audit", "verify", "--file", "watchfire-cluster/us-1/audit.jsonl"]);
     assert!(verified.status.success(), "{}{}", text(&verified.stdout), text(&verified.stderr));
     let audit_log = text(&run(dir, &["audit"]).stdout);

@@ -32,7 +32,7 @@ fn cluster_survives_leader_kill_and_full_restart() {
     let expected = format!("watchfire-cluster is already running as process {}", up.child.id());
     assert!(text(&again.stderr).contains(&expected), "{again:?}");
     assert_eq!((again.status.code(), config()), (Some(1), before));
-    assert_eq!(cluster(dir, &["flag", "first", "1"]).unwrap(), "done\n");
+    assert_eq!(cluster(dir, &["flag", "first", "1", "--allow-unknown"]).unwrap(), "done\n");
     // Any node serves finding queries, and errors for unknown names are actionable.
     let findings = |arguments: &[&str]| run(dir, &[&["findings"], arguments].concat());
     assert_eq!(text(&findings(&["list"]).stdout), "0 of 0; eu-1 has 0 findings\n");
@@ -48,7 +48,7 @@ fn cluster_survives_leader_kill_and_full_restart() {
     let [process] = processes(dir, &killed)[..] else { panic!("expected one process") };
     assert!(signal_process(process, "KILL"));
     settle(dir);
-    cluster(dir, &["flag", "second", "2"]).unwrap();
+    cluster(dir, &["flag", "second", "2", "--allow-unknown"]).unwrap();
     let printed = cluster(dir, &["status"]).unwrap_err();
     assert!(printed.contains(&format!("{killed:12} unreachable")), "{printed}");
     // Demoting a voter would leave two, one of them dead, so there would be no quorum. Afterwards,
@@ -58,7 +58,7 @@ fn cluster_survives_leader_kill_and_full_restart() {
     assert!(text(&plan.stdout).contains("THE CLUSTER WOULD LOSE QUORUM"), "{plan:?}");
     let refused = run(dir, &["cluster", "demote", other]);
     assert!(text(&refused.stderr).contains(&format!("unreachable voters: {killed}")));
-    assert!(cluster(dir, &["flag", "second", "2"]).is_ok());
+    assert!(cluster(dir, &["flag", "second", "2", "--allow-unknown"]).is_ok());
     let config = format!("watchfire-cluster/{killed}.toml");
     let mut restarted = watchfire(dir)
         .args(["node", "--while-stdin", "--config", &config])
@@ -95,7 +95,7 @@ fn first_node_rejoins_after_losing_its_disk() {
     let dir = &temp.path().canonicalize().unwrap();
     let port = reserve_ports();
     let up = TestCluster::start(dir, port, &[]);
-    cluster(dir, &["flag", "kept", "1"]).unwrap();
+    cluster(dir, &["flag", "kept", "1", "--allow-unknown"]).unwrap();
     up.stop();
     std::fs::remove_dir_all(dir.join("watchfire-cluster/eu-1")).unwrap();
     // The others continue without the node, so that it can be removed as its error message advises.

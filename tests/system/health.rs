@@ -227,7 +227,7 @@ fn node_renews_and_uses_its_certificate() {
         runtime.block_on(renewal.renew(&links)).unwrap_err().to_string()
     };
     assert!(refused().contains("not a member"), "{}", refused());
-    assert!(run(dir, &["cluster", "bar", "eu-9"]).status.success());
+    assert!(run(dir, &["cluster", "bar", "eu-9", "--allow-unknown"]).status.success());
     assert!(refused().contains("is on the deny list"), "{}", refused());
     wait_for_line(&dir.join("ca.log"), "renewal refused node=spiffe://dev/node/eu/eu-9");
     assert!(!renewal.data_dir.exists());

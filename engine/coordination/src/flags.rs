@@ -4,13 +4,26 @@
 
 pub use crate::control_log::description::flag_resource;
 
-use crate::control_log::{Command, ControlLog};
+use crate::control_log::{
+    BACKGROUND_QUIET_FLAG, BACKGROUND_SEVERITY_FLAG, Command, ControlLog, HIGH_PRIORITY_FLAG,
+    INTERNAL_NETWORKS_FLAG,
+};
+use crate::roles::Resource;
 use domain::Text;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
+
+/// The flags that operators set by name. Commands manage the others.
+pub const SETTINGS: [&str; 4] =
+    [BACKGROUND_QUIET_FLAG, BACKGROUND_SEVERITY_FLAG, HIGH_PRIORITY_FLAG, INTERNAL_NETWORKS_FLAG];
+
+/// Returns whether a flag is a setting, or steers another resource such as a region or a rollout.
+pub fn is_known(name: &str) -> bool {
+    SETTINGS.contains(&name) || flag_resource(name) != Resource::Flags
+}
 
 /// The flags of a cluster, in a node's control log or in a client's copy.
 pub trait Flags {

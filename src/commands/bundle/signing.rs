@@ -2,7 +2,8 @@
 
 use crate::output_file::{Kind, OutputFile};
 use crate::prompt::{ClusterArgs, emit};
-use anyhow::{Context as _, Result, anyhow};
+use admin::CommitOutcome;
+use anyhow::{Context as _, Result, anyhow, bail};
 use clap::Args;
 use model_service::rollout::signatures::Signer;
 use serde_json::json;
@@ -65,7 +66,10 @@ pub async fn trust(args: &TrustArgs) -> Result<()> {
     let cluster = args.common.open()?;
     if let Some(key) = args.key {
         // Passing no name withdraws the trust.
-        cluster.trust_signer(key, (!args.remove).then_some(&args.name)).await?;
+        let outcome = cluster.trust_signer(key, (!args.remove).then_some(&args.name)).await?;
+        if args.remove && outcome == CommitOutcome::Unchanged {
+            bail!("key {key} is not trusted; `watchfire bundle trust` lists the keys that are");
+        }
     }
 
     let signers = cluster.bundle_signers().await?;

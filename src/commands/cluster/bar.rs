@@ -3,8 +3,8 @@
 
 use super::show_outcome;
 use crate::prompt::{ClusterArgs, Output, print_json};
-use admin::CertificateHolder;
-use anyhow::Result;
+use admin::{CertificateHolder, CommitOutcome, Error};
+use anyhow::{Result, bail, ensure};
 use clap::Args;
 use serde_json::json;
 
@@ -23,11 +23,14 @@ Examples:
 
 #[derive(Args)]
 pub struct BarArgs {
-    /// Name to deny, which need not be a member [default: show the deny list]
+    /// Name to deny [default: show the deny list]
     name: Option<String>,
     /// The name belongs to an operator, not a node; write TENANT/NAME for a tenant's operator
     #[arg(long, requires = "name")]
     operator: bool,
+    /// Accept the name of a node that is not a member, such as a removed one
+    #[arg(long, requires = "name")]
+    allow_unknown: bool,
     #[command(flatten)]
     common: ClusterArgs,
 }
@@ -46,6 +49,15 @@ pub struct UnbarArgs {
 pub async fn bar(args: &BarArgs) -> Result<()> {
     let cluster = args.common.open()?;
     if let Some(name) = &args.name {
+        // Only nodes can be checked: the cluster keeps no list of operators.
+        if !args.operator && !args.allow_unknown {
+            match cluster.require_member(name).await {
+                Err(error @ Error::Unknown { .. }) => {
+                    bail!("{error}; pass --operator for an operator, or else --allow-unknown")
+                }
+                result => result?,
+            }
+        }
         return show_outcome(&args.common, cluster.deny(holder(args.operator), name).await?);
     }
 
@@ -65,6 +77,12 @@ pub async fn bar(args: &BarArgs) -> Result<()> {
 
 pub async fn unbar(args: &UnbarArgs) -> Result<()> {
     let outcome = args.common.open()?.allow(holder(args.operator), &args.name).await?;
+    ensure!(
+        outcome == CommitOutcome::Applied,
+        "{} {} is not on the deny list; `watchfire cluster bar` shows it",
+        if args.operator { "operator" } else { "node" },
+        args.name
+    );
     show_outcome(&args.common, outcome)
 }
 

@@ -1,5 +1,7 @@
 //! `watchfire cluster log-level`: shows or changes the log level of running nodes.
 
+use crate::exit;
+use crate::options::IncompleteArgs;
 use crate::prompt::{ClusterArgs, emit};
 use anyhow::Result;
 use clap::Args;
@@ -15,6 +17,8 @@ pub struct LogLevelArgs {
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
     #[command(flatten)]
+    incomplete: IncompleteArgs,
+    #[command(flatten)]
     common: ClusterArgs,
 }
 
@@ -27,11 +31,13 @@ pub async fn run(args: &LogLevelArgs) -> Result<ExitCode> {
 
     let mut results = json!({});
     let mut lines = Vec::new();
+    let mut is_done_anywhere = false;
     let mut all_done = true;
     for node in nodes {
         // No user is named, because the node takes an operator's name from the certificate.
         match cluster.log_level(&node, args.level.as_deref(), None).await {
             Ok(filter) => {
+                is_done_anywhere = true;
                 lines.push(format!("{node:12} {filter}"));
                 results[node] = json!({ "level": filter });
             }
@@ -44,5 +50,5 @@ pub async fn run(args: &LogLevelArgs) -> Result<ExitCode> {
     }
 
     emit(args.common.output, &results, || lines.join("\n"))?;
-    Ok(crate::exit::success_if(all_done))
+    Ok(if is_done_anywhere { args.incomplete.exit_code(all_done) } else { exit::FAILED.into() })
 }

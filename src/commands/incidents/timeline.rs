@@ -1,12 +1,14 @@
 //! `watchfire incidents timeline`: prints every rule match and model alert of an incident.
 
 use crate::backend::BackendArgs;
+use crate::options::IncompleteArgs;
 use crate::prompt::print;
-use anyhow::{Result, bail};
+use anyhow::Result;
 use clap::Args;
 use clap::builder::PossibleValue;
 use incidents::IncidentId;
 use report::timeline_file::TimelineFormat;
+use std::process::ExitCode;
 
 #[derive(Args)]
 pub struct TimelineArgs {
@@ -18,9 +20,11 @@ pub struct TimelineArgs {
     #[arg(long, value_name = "FORMAT", default_value = "csv")]
     #[arg(value_parser = [PossibleValue::new("csv"), PossibleValue::new("ndjson").alias("jsonl")])]
     output: String,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
 }
 
-pub async fn run(args: &TimelineArgs) -> Result<()> {
+pub async fn run(args: &TimelineArgs) -> Result<ExitCode> {
     let format = if args.output == "csv" { TimelineFormat::Csv } else { TimelineFormat::Jsonl };
     let source = args.backend.try_select(None).await?.findings(None).await?;
 
@@ -28,9 +32,10 @@ pub async fn run(args: &TimelineArgs) -> Result<()> {
     while let Some(part) = export.next_part(&source).await? {
         print(&String::from_utf8_lossy(&part))?;
     }
-    // A gap describes rows that are missing. The command fails after printing the others.
-    if let Some(gap) = export.gap() {
-        bail!(gap);
+
+    let gap = export.gap();
+    if let Some(gap) = &gap {
+        eprintln!("watchfire: {gap}");
     }
-    Ok(())
+    Ok(args.incomplete.exit_code(gap.is_none()))
 }

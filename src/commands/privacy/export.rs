@@ -1,10 +1,12 @@
 //! `watchfire privacy export`: collects a subject's data from all nodes.
 
 use super::NameArgs;
-use crate::exit;
+use crate::options::IncompleteArgs;
 use crate::prompt::progress_bar;
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 use clap::Args;
+use formatting::visible;
+use serde::Deserialize;
 use std::collections::HashSet;
 use std::fs::File;
 use std::io::{BufWriter, Write};
@@ -19,10 +21,20 @@ pub struct ExportArgs {
     /// New file for the data [default: standard output]
     #[arg(long = "out", alias = "to", value_name = "FILE")]
     to: Option<PathBuf>,
+    #[command(flatten)]
+    incomplete: IncompleteArgs,
+}
+
+/// The line of an export that is about the export, and not about its subject.
+#[derive(Deserialize)]
+#[serde(tag = "kind", rename_all = "lowercase")]
+enum Note {
+    /// A period of which a node lacks records. Those that retention has deleted are not `lost`.
+    Gap { from: Option<String>, to: Option<String>, reason: String, lost: bool },
 }
 
 pub async fn run(args: &ExportArgs) -> Result<ExitCode> {
-    let ExportArgs { subject: NameArgs { name, common }, to } = args;
+    let ExportArgs { subject: NameArgs { name, common }, to, incomplete } = args;
     let cluster = common.open()?;
     let subject = cluster.find_subject(name).await?.subject;
     let out: Box<dyn Write> = match to {
@@ -35,18 +47,27 @@ pub async fn run(args: &ExportArgs) -> Result<ExitCode> {
 
     let mut out = BufWriter::new(out);
     let mut seen = HashSet::new();
+    let mut records = 0;
     let mut is_complete = true;
+    let mut has_answer = false;
     let bar = progress_bar(None, "{spinner} {msg}: {pos} records");
     // This broadcast requests nothing from the members. It only yields a client for each.
     for (name, node) in cluster.broadcast(|node| async { Ok(node) }).await? {
         bar.set_message(name.clone());
         // Most records are on several nodes, so their hashes are kept to write each only once.
         let write = |line: String| {
-            if seen.insert(blake3::hash(line.as_bytes())) {
-                bar.inc(1);
-                writeln!(out, "{}", formatting::escape_controls(&line))?;
+            if !seen.insert(blake3::hash(line.as_bytes())) {
+                return anyhow::Ok(());
             }
-            anyhow::Ok(())
+            if let Ok(Note::Gap { from, to, reason, lost }) = serde_json::from_str(&line) {
+                let gap = search::Gap { node: name.clone(), from, to, reason };
+                bar.suspend(|| eprintln!("watchfire: not exported: {}", visible(&gap.to_string())));
+                is_complete &= !lost;
+            } else {
+                records += 1;
+                bar.inc(1);
+            }
+            Ok(writeln!(out, "{}", formatting::escape_controls(&line))?)
         };
         match node?.export_subject(&subject, write).await {
             // A node's failure leaves a gap, while a failure to write ends the export.
@@ -54,16 +75,18 @@ pub async fn run(args: &ExportArgs) -> Result<ExitCode> {
                 bar.suspend(|| eprintln!("watchfire: the data of {name} is missing: {error}"));
                 is_complete = false;
             }
-            result => result?,
+            Err(error) => return Err(error),
+            Ok(()) => has_answer = true,
         }
     }
     out.flush()?;
     bar.finish_and_clear();
+    ensure!(has_answer, "no node has exported its data");
 
-    let count = formatting::plural(seen.len() as u64, "record", "records");
+    let count = formatting::plural(records, "record", "records");
     eprintln!(
         "watchfire: exported {count} of subject {}; they may also name other people",
         subject.id
     );
-    Ok(exit::success_if(is_complete))
+    Ok(incomplete.exit_code(is_complete))
 }

@@ -1,5 +1,6 @@
 //! `watchfire respond check`: has every node check the integrations, and prints the results.
 
+use crate::options::IncompleteArgs;
 use crate::prompt::{ClusterArgs, emit};
 use admin::ClusterClient;
 use anyhow::{Result, ensure};
@@ -7,6 +8,7 @@ use formatting::visible;
 use serde::Serialize;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
+use std::process::ExitCode;
 use std::time::Duration;
 
 /// Long enough for an unreachable service to time out on every attempt.
@@ -21,7 +23,7 @@ pub(crate) struct Problem {
     nodes: Vec<String>,
 }
 
-#[derive(Default, Serialize)]
+#[derive(Serialize)]
 pub(crate) struct Checks {
     passed: BTreeSet<String>,
     pub problems: Vec<Problem>,
@@ -60,23 +62,37 @@ impl Checks {
         Ok(Self { passed, problems })
     }
 
+    /// Returns the result of checks that could not be started.
+    pub fn not_run(error: &anyhow::Error) -> Self {
+        let text = format!("cannot check the integrations: {error}");
+        let problem = Problem { integration: None, text, nodes: Vec::new() };
+        Self { passed: BTreeSet::new(), problems: vec![problem] }
+    }
+
     /// Returns one line for each integration that passed, and for each problem.
     pub fn lines(&self) -> Vec<String> {
         let mut lines: Vec<_> = self.passed.iter().map(|name| format!("{name}: ready")).collect();
         for Problem { integration, text, nodes } in &self.problems {
             let subject = integration.as_ref().map_or_else(String::new, |name| format!("{name}: "));
-            lines.push(format!("warning: {subject}{text} (on {})", nodes.join(", ")));
+            let place = if nodes.is_empty() {
+                String::new()
+            } else {
+                format!(" (on {})", nodes.join(", "))
+            };
+            lines.push(format!("not ready: {subject}{text}{place}"));
         }
         lines.iter().map(|line| visible(line)).collect()
     }
 }
 
-pub(super) async fn check(common: &ClusterArgs) -> Result<()> {
+pub(super) async fn check(common: &ClusterArgs, incomplete: IncompleteArgs) -> Result<ExitCode> {
     let checks = Checks::run(&common.open()?, CHECK_WAIT).await?;
     emit(common.output, &json!(checks), || match checks.lines() {
         lines if lines.is_empty() => "no integrations are configured".into(),
         lines => lines.join("\n"),
     })?;
-    ensure!(checks.problems.is_empty(), "some integrations are not ready");
-    Ok(())
+
+    let has_failed = checks.problems.iter().any(|problem| problem.integration.is_some());
+    ensure!(!has_failed, "some integrations are not ready");
+    Ok(incomplete.exit_code(checks.problems.is_empty()))
 }

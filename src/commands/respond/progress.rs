@@ -21,18 +21,25 @@ pub async fn wait_for_undo(cluster: &ClusterClient, id: &str) -> Result<RunDetai
     poll_until(cluster, id, is_undo_idle).await
 }
 
+/// Polls a run until it has taken in an answer, and is idle again.
+pub async fn wait_after_answer(cluster: &ClusterClient, before: &RunDetail) -> Result<RunDetail> {
+    // A follower may still report the run as it was before the answer.
+    let is_ready = |run: &RunDetail| run.decisions != before.decisions && is_idle(run);
+    poll_until(cluster, &before.summary.id, is_ready).await
+}
+
 /// Polls a run until it `is_ready`. After [`MAX_WAIT`], returns the result of the latest poll.
 async fn poll_until(
     cluster: &ClusterClient,
     id: &str,
-    is_ready: fn(&RunDetail) -> bool,
+    is_ready: impl Fn(&RunDetail) -> bool,
 ) -> Result<RunDetail> {
     let mut latest = Err(anyhow!("no node responded in time"));
     let poll = async {
         loop {
             // Errors are retried, because a follower may not have heard of the new run yet.
             latest = cluster.get_run(id).await.map_err(anyhow::Error::from);
-            if latest.as_ref().is_ok_and(is_ready) {
+            if latest.as_ref().is_ok_and(&is_ready) {
                 break;
             }
             sleep(POLL_INTERVAL).await;

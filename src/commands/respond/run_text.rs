@@ -82,11 +82,14 @@ pub fn format_outcome(run: &RunDetail) -> String {
 
 /// Formats the state that the undo of a run has reached.
 pub fn format_undo(run: &RunDetail) -> String {
-    let RunSummary { id, undo, can_undo, .. } = &run.summary;
+    let RunSummary { id, undo, can_undo, has_remaining_effects, .. } = &run.summary;
     let status = undo.as_ref().map(|undo| &undo.status);
     let headline = match status {
         Some(UndoStatus::Undone) => "the run's actions were undone",
         Some(UndoStatus::Incomplete) => "some actions could not be undone",
+        Some(UndoStatus::Cancelled) if *has_remaining_effects => {
+            "the run was stopped, but its actions cannot be undone"
+        }
         Some(UndoStatus::Cancelled) => "the run was stopped",
         None if !can_undo => "the run has nothing to undo",
         Some(UndoStatus::InProgress) | None => "the undo has not finished yet",

@@ -13,13 +13,18 @@ impl ClusterClient {
         Ok(flags.keys().filter_map(|name| ModelScope::from_flag(name)).collect())
     }
 
-    /// Turns the models in `scope` off. Fails if it names an unknown region.
-    pub async fn disable_models(&self, scope: &ModelScope) -> Result<(), Error> {
+    async fn check_region(&self, scope: &ModelScope) -> Result<(), Error> {
         let status = self.first_reachable().await?.status;
         let regions: BTreeSet<_> = status.members.values().map(|member| &member.region).collect();
         if let Some(region) = scope.region.as_ref().filter(|region| !regions.contains(region)) {
             return Err(Error::unknown("region", region, regions));
         }
+        Ok(())
+    }
+
+    /// Turns the models in `scope` off. Fails if it names an unknown region.
+    pub async fn disable_models(&self, scope: &ModelScope) -> Result<(), Error> {
+        self.check_region(scope).await?;
         // A scope is off while its flag exists, whatever the value.
         self.set_flag(&scope.flag(), Some("1")).await.map(drop)
     }
@@ -28,6 +33,10 @@ impl ClusterClient {
     pub async fn enable_models(&self, scope: &ModelScope) -> Result<(), Error> {
         let mut disabled = self.disabled_models().await?;
         disabled.retain(|other| scope.overlaps(other));
+        // A region that has lost its last node may still have a switch to clear.
+        if disabled.is_empty() {
+            return self.check_region(scope).await;
+        }
         if let Some(wider) = disabled.iter().find(|other| !scope.contains(other)) {
             return Err(Error::Declined(format!(
                 "cannot turn on only {scope}, because a wider switch has turned off {wider}: \

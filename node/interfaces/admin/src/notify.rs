@@ -64,6 +64,14 @@ impl ClusterClient {
         Ok(Gathered { found: all.into_values().collect(), missing })
     }
 
+    /// Returns the channel with this name, if there is one.
+    pub async fn channel(&self, name: &str) -> Result<Option<ChannelView>, Error> {
+        if !self.documents().await?.contains_key(&channel_document(name)) {
+            return Ok(None);
+        }
+        Ok(self.channels().await?.found.into_iter().find(|channel| channel.name == name))
+    }
+
     /// Adds or updates a channel on behalf of the user `by`.
     ///
     /// # Errors
@@ -122,7 +130,8 @@ impl ClusterClient {
         self.propose(replay_flag(name).set(&replay)).await.map(drop)
     }
 
-    async fn require_channel(&self, name: &str) -> Result<(), Error> {
+    /// Fails with [`Error::Unknown`] unless the channel exists.
+    pub async fn require_channel(&self, name: &str) -> Result<(), Error> {
         if self.documents().await?.contains_key(&channel_document(name)) {
             Ok(())
         } else {

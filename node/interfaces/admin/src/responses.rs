@@ -194,25 +194,31 @@ impl ClusterClient {
         self.broadcast(|node| async move { node.check_integrations(wait).await }).await
     }
 
-    /// Returns the names of the integrations. Fails while a node is still checking them.
-    pub async fn integration_names(&self) -> Result<BTreeSet<String>, Error> {
-        match self.node(None).await?.playbook_request(&PlaybookRequest::IntegrationReport).await? {
-            PlaybookResponse::IntegrationReport(report) if report.is_complete => {
-                Ok(report.problems.into_keys().collect())
-            }
-            other => unexpected(&other),
+    /// Returns the names of the integrations. A node knows them once it has checked them, so this
+    /// fails if a check takes longer than `wait`.
+    pub async fn integration_names(&self, wait: Duration) -> Result<BTreeSet<String>, Error> {
+        if !self.are_responses_configured().await? {
+            return Ok(BTreeSet::new());
         }
+
+        let report = self.node(None).await?.integration_report(wait).await?;
+        if !report.is_complete {
+            return Err(Error::Unexpected("the node is still checking them".into()));
+        }
+        Ok(report.problems.into_keys().collect())
     }
 }
 
 impl NodeClient {
     async fn check_integrations(&self, wait: Duration) -> Result<IntegrationReport, Error> {
         self.playbook_request(&PlaybookRequest::CheckIntegrations).await?;
+        self.integration_report(wait).await
+    }
 
+    /// Returns the result of the node's latest check, once it is complete or after `wait`.
+    async fn integration_report(&self, wait: Duration) -> Result<IntegrationReport, Error> {
         let mut waited = Duration::ZERO;
         loop {
-            sleep(CHECK_POLL_INTERVAL).await;
-            waited += CHECK_POLL_INTERVAL;
             match self.playbook_request(&PlaybookRequest::IntegrationReport).await? {
                 PlaybookResponse::IntegrationReport(report)
                     if report.is_complete || waited >= wait =>
@@ -222,6 +228,8 @@ impl NodeClient {
                 PlaybookResponse::IntegrationReport(_) => {}
                 other => return unexpected(&other),
             }
+            sleep(CHECK_POLL_INTERVAL).await;
+            waited += CHECK_POLL_INTERVAL;
         }
     }
 

@@ -41,7 +41,7 @@ pub use config::{ArchiveConfig, ArchiveConfigError, BucketConfig, MAX_SEAL_MB};
 pub use frame::{PositionedBatch, Received};
 pub use intake::{CANNOT_STORE, Intake, StoreError};
 pub use maintenance::{AnalysisError, Analyzer};
-pub use personal::ErasureSample;
+pub use personal::{ArchiveGap, ErasureSample};
 pub use segment::partition::PartitionColumns;
 pub use upload::{CommittedErasures, Object, split_export};
 
@@ -79,13 +79,6 @@ pub enum Error {
     /// The list of missing records cannot be saved.
     #[error("{reason}")]
     Gaps { reason: String },
-    /// Records were evicted, or never stored.
-    #[error("the archive lacks records ({})", list_gaps(.gaps))]
-    Incomplete { gaps: Vec<search::Gap> },
-}
-
-fn list_gaps(gaps: &[search::Gap]) -> String {
-    gaps.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
 }
 
 /// Returns the members of the cluster, including this node.

@@ -9,13 +9,22 @@ use crate::segment::filter::RowFilter;
 use crate::segment::read::Group;
 use crate::{Archive, Error};
 use erasure::Erasures;
-use search::{Gap, StoredRow};
+use search::{StoredRow, TimeRange};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// The segments of which a sample takes one row group each.
 const SAMPLED_SEGMENTS: usize = 8;
+
+/// A period of which the archive lacks records.
+#[derive(Clone, Debug)]
+pub struct ArchiveGap {
+    pub times: TimeRange,
+    pub reason: String,
+    /// Whether the records ought to be there, as opposed to those that retention has deleted.
+    pub is_loss: bool,
+}
 
 /// The share of a sample of the archive that erasures cover.
 #[derive(Clone, Copy, Debug)]
@@ -110,9 +119,19 @@ impl Archive {
         Ok(ErasureSample { covered, rows })
     }
 
+    /// Returns the periods in which a subject may have records that [`Self::for_each_covered`] does
+    /// not find. It blocks.
+    pub fn gaps(&self) -> Result<Vec<ArchiveGap>, Error> {
+        self.load_if_present()?;
+        let gaps = self.catalog.gaps().into_iter().map(|(reason, times)| {
+            let is_loss = reason != EXPIRED;
+            ArchiveGap { times, reason, is_loss }
+        });
+        Ok(gaps.collect())
+    }
+
     /// Calls `found` with each record that `erasures` cover, and with `None` after each row group
-    /// so that it can stop the scan. It blocks, and finally fails if the archive lacks records that
-    /// have not expired.
+    /// so that it can stop the scan. It blocks.
     pub fn for_each_covered(
         &self,
         erasures: &Arc<Erasures>,
@@ -144,13 +163,6 @@ impl Archive {
         }
 
         // A file that could not be loaded may hold further records, so the result is incomplete.
-        if let Some(reason) = self.catalog.first_unreadable() {
-            return Err(unreadable(reason));
-        }
-
-        let gaps = self.catalog.gaps().into_iter().filter(|(reason, _)| reason != EXPIRED);
-        let gaps: Vec<_> =
-            gaps.map(|(reason, times)| Gap::new(&self.deps.name, times, reason)).collect();
-        if gaps.is_empty() { Ok(()) } else { Err(Error::Incomplete { gaps }) }
+        self.catalog.first_unreadable().map(unreadable).map_or(Ok(()), Err)
     }
 }

@@ -10,13 +10,14 @@
 
 use crate::node_data::{NodeData, Result, covers_sample};
 use crate::times::parse_time;
+use archive::ArchiveGap;
 use cluster::replication::ReplicatedFinding;
 use domain::{Example, Filing, FindingId, Timestamp};
 use erasure::{Erasures, Subject};
 use features::state::{StateEntry, StateKind, profile_keys};
 use incidents::settled::SettledIncident;
 use parsers::{Parser, Parsers};
-use search::{StoredRow, format_time};
+use search::{StoredRow, TimeRange, format_time};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -210,6 +211,13 @@ fn archived_json(row: StoredRow) -> Value {
     })
 }
 
+/// Describes a period that the export does not cover. An absent time is unbounded.
+fn gap_json(ArchiveGap { times, reason, is_loss }: ArchiveGap) -> Value {
+    let from = (times.from != TimeRange::ALL.from).then(|| format_time(times.from));
+    let to = (times.to != TimeRange::ALL.to).then(|| format_time(times.to));
+    json!({ "kind": "gap", "from": from, "to": to, "reason": reason, "lost": is_loss })
+}
+
 /// Sends a value, and breaks once the receiver is gone. It blocks. The archive passes `None`
 /// between matches, so that an abandoned export stops even if nothing more is found.
 fn send_line(lines: &mpsc::Sender<String>, value: Option<Value>) -> ControlFlow<()> {
@@ -338,6 +346,7 @@ impl NodeData {
             }
             true
         })?;
+        values.extend(self.archive.gaps()?.into_iter().map(gap_json));
 
         for value in values {
             if send_line(lines, Some(value)).is_break() {

@@ -267,10 +267,6 @@ impl PrivacyService {
             && let Ok(line) = timeout_at(deadline, export.lines.recv()).await
         {
             let Some(line) = line else {
-                // An error replaces the page, so the last lines get one of their own.
-                if !lines.is_empty() {
-                    break;
-                }
                 export.task.await.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)?;
                 return Ok(PrivacyResponse::Lines { lines, is_last: true });
             };
