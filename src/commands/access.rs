@@ -6,13 +6,14 @@
 use crate::backend::SERVER_CLUSTER;
 use crate::options::TimeUnit;
 use crate::prompt::{ClusterArgs, emit};
-use admin::{FoundToken, TokenKind};
-use anyhow::Result;
+use admin::{ClusterClient, FoundToken, TokenKind, check_invitation};
+use anyhow::{Context as _, Result};
 use api::sign_in_path;
 use bootstrap::Role;
 use clap::{Args, Subcommand};
 use coordination::control_log::RegionScopes;
 use coordination::control_log::access::{AccessControl, AccessToken, TokenId};
+use coordination::control_log::tenants::guest_name;
 use domain::Text;
 use formatting::{time, visible};
 use node_config::api::ApiConfig;
@@ -33,7 +34,7 @@ Examples:
   watchfire access key paris-vector --role shipper --site paris
   watchfire access list
   watchfire access revoke 5d0c31                  revoke an API key or an unused link
-  watchfire access lock ann                       disable the user immediately
+  watchfire access lock ann                       disable the user and their keys immediately
   watchfire access unlock ann
   watchfire access require-second-factor          let no password suffice by itself";
 
@@ -48,9 +49,9 @@ pub enum AccessCommand {
     List(ClusterArgs),
     /// Revoke an API key or a link
     Revoke(RevokeArgs),
-    /// Disable a user and invalidate their sessions
+    /// Disable a user: end their sessions, and suspend their keys and links, except shippers' keys
     Lock(UserArgs),
-    /// Re-enable a disabled user
+    /// Re-enable a disabled user, with their keys and links
     Unlock(UserArgs),
     /// Make users with a password add an authenticator app
     RequireSecondFactor(SecondFactorArgs),
@@ -69,8 +70,8 @@ pub struct SecondFactorArgs {
 pub struct InviteArgs {
     /// User name
     name: String,
-    /// Role for a new user; an existing user keeps their role [default: viewer, or admin for a
-    /// first user named admin]
+    /// Role that the link grants [default: an existing user's own, admin for a first user named
+    /// admin, and otherwise viewer]
     #[arg(long)]
     role: Option<Role>,
     /// Limit a new user's write access to this region; repeatable [default: all regions]
@@ -152,11 +153,9 @@ async fn require_second_factor(args: &SecondFactorArgs) -> Result<()> {
 async fn invite(args: &InviteArgs) -> Result<()> {
     let cluster = args.common.open()?;
     let access = cluster.access().await?;
-    let role = role_after_sign_in(args, &access);
-    let name = visible(&args.name);
-    if args.role.is_some_and(|wanted| wanted != role) {
-        eprintln!("warning: {name} keeps the role {role}; change it under Manage > Users");
-    }
+    let role = args.role.unwrap_or_else(|| default_role(&args.name, &access));
+    check_invitation(&access, &cluster.region_scopes().await?, &args.name, role, &args.regions)?;
+    cluster.check_operator_is_unlocked(&access)?;
 
     let secs = api::limits::LINK_TTL_SECS;
     let issued =
@@ -170,6 +169,7 @@ async fn invite(args: &InviteArgs) -> Result<()> {
             local_api_url(&node)
         }
     };
+    let name = visible(&args.name);
     let link = format!("{url}{}", sign_in_path(cluster.transport.tenant(), &issued.secret));
     let id = issued.id.to_string();
     let until = time(issued.until);
@@ -178,15 +178,14 @@ async fn invite(args: &InviteArgs) -> Result<()> {
     })
 }
 
-/// Returns the role that an invited user will have.
-fn role_after_sign_in(args: &InviteArgs, access: &AccessControl) -> Role {
+/// Returns the role of an invitation that names none.
+fn default_role(name: &str, access: &AccessControl) -> Role {
     let users = access.users();
-    match (users.get(args.name.as_str()), args.role) {
-        (Some(user), _) => user.role,
-        (None, Some(role)) => role,
+    match users.get(name) {
+        Some(user) => user.role,
         // This replaces the link of `setup`, and a viewer would leave no administrator.
-        (None, None) if users.is_empty() && args.name == api::FIRST_ADMIN => Role::Admin,
-        (None, None) => Role::Viewer,
+        None if users.is_empty() && name == api::FIRST_ADMIN => Role::Admin,
+        None => Role::Viewer,
     }
 }
 
@@ -200,6 +199,9 @@ pub fn local_api_url(node: &str) -> String {
 async fn create_key(args: &KeyArgs) -> Result<()> {
     let seconds = f64::from(args.days) * api::limits::SECS_PER_DAY;
     let cluster = args.common.open()?;
+    if args.role.is_for_users() {
+        cluster.check_operator_is_unlocked(&cluster.access().await?)?;
+    }
     let issued =
         cluster.create_token(TokenKind::Key, &args.name, args.role, seconds, &args.regions).await?;
     if let Some(site) = &args.site {
@@ -246,6 +248,7 @@ fn access_json(access: &AccessControl, scopes: &RegionScopes) -> Value {
             "name": &*token.name,
             "role": token.role,
             "by": &*token.by,
+            "suspended": access.is_suspended(token),
             "until": time(token.until),
             "regions": scopes.for_token(id),
         })
@@ -266,18 +269,26 @@ fn access_text(access: &AccessControl, scopes: &RegionScopes) -> String {
     }
 
     for (id, token) in keys_and_links(access) {
-        let kind = if token.kind == TokenKind::Key { "key" } else { "link" };
+        let kind = kind_name(token);
         let name = visible(&token.name);
         let until = time(token.until);
         let role = token.role;
         let regions = region_suffix(&scopes.for_token(id));
-        _ = writeln!(text, "{kind:7} {name:24} {role}{regions}, id {id}, until {until}");
+        _ = write!(text, "{kind:7} {name:24} {role}{regions}, id {id}, until {until}");
+        if !token.by.is_empty() {
+            _ = write!(text, ", by {}", visible(&token.by));
+        }
+        text += if access.is_suspended(token) { ", suspended\n" } else { "\n" };
     }
 
     if text.is_empty() {
         text = "no users yet; run `watchfire access invite NAME --role admin`".into();
     }
     text.trim_end().to_owned()
+}
+
+fn kind_name(token: &AccessToken) -> &'static str {
+    if token.kind == TokenKind::Key { "key" } else { "link" }
 }
 
 /// Formats a region restriction as a suffix, which is empty if there is no restriction.
@@ -287,9 +298,78 @@ fn region_suffix(regions: &BTreeSet<Text>) -> String {
 }
 
 async fn lock(args: &UserArgs, locked: bool) -> Result<()> {
-    args.common.open()?.set_user_locked(&args.name, locked).await?;
-    let name = visible(&args.name);
+    let cluster = args.common.open()?;
+    cluster.set_user_locked(&args.name, locked).await?;
+
     let state = if locked { "locked" } else { "unlocked" };
-    let value = json!({ "name": args.name, "locked": locked });
-    emit(args.common.output, &value, || format!("{name} is {state}"))
+    let headline = format!("{} is {state}", visible(&args.name));
+    let created = created_tokens(&cluster, &args.name, locked).await;
+    let created =
+        created.with_context(|| format!("{headline}, but their keys cannot be listed"))?;
+
+    let listed: Vec<Value> = created.iter().map(CreatedToken::to_json).collect();
+    let value = json!({ "name": args.name, "locked": locked, "keys_and_links": listed });
+    emit(args.common.output, &value, || {
+        let lines = created.iter().map(CreatedToken::to_line);
+        [headline].into_iter().chain(lines).collect::<Vec<_>>().join("\n")
+    })
+}
+
+/// A key or link of a user who has been locked or unlocked.
+struct CreatedToken {
+    id: TokenId,
+    token: AccessToken,
+    /// The tenant in which the user has created it as a guest.
+    tenant: Option<Text>,
+    is_suspended: bool,
+}
+
+impl CreatedToken {
+    fn to_json(&self) -> Value {
+        json!({
+            "id": self.id.to_string(),
+            "kind": self.token.kind,
+            "name": &*self.token.name,
+            "role": self.token.role,
+            "tenant": self.tenant,
+            "suspended": self.is_suspended,
+        })
+    }
+
+    fn to_line(&self) -> String {
+        let Self { id, token, tenant, is_suspended } = self;
+        let state = match (is_suspended, token.follows_creator()) {
+            (true, _) => "suspended",
+            (false, true) => "valid",
+            (false, false) => "still valid, so that logs keep arriving",
+        };
+        let place = tenant.as_ref().map(|name| format!(" in tenant {name}")).unwrap_or_default();
+        let name = visible(&token.name);
+        format!("  {} {name} ({}, id {id}){place}: {state}", kind_name(token), token.role)
+    }
+}
+
+/// Returns the keys and links that a user has created, also as a guest of other tenants.
+async fn created_tokens(
+    cluster: &ClusterClient,
+    user: &str,
+    is_locked: bool,
+) -> Result<Vec<CreatedToken>> {
+    let mut accounts = vec![(None, Text::from(user), cluster.access().await?)];
+    if cluster.transport.tenant().is_none() {
+        for tenant in cluster.tenants().await?.found.into_keys() {
+            let access = cluster.for_tenant(&tenant).access().await?;
+            accounts.push((Some(tenant), guest_name(user), access));
+        }
+    }
+
+    let mut created = Vec::new();
+    for (tenant, account, access) in &accounts {
+        for (id, token) in access.created_by(account, admin::now()) {
+            let is_suspended = (is_locked && token.follows_creator()) || access.is_suspended(token);
+            let tenant = tenant.clone();
+            created.push(CreatedToken { id: *id, token: token.clone(), tenant, is_suspended });
+        }
+    }
+    Ok(created)
 }

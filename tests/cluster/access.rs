@@ -77,9 +77,21 @@ fn new_link_for_the_first_administrator_keeps_the_role() {
 
     assert_eq!(cluster.json("access list --output json")["people"][0]["role"], "admin");
     assert!(cluster.run("access invite ann").contains("for ann (viewer)"));
-    let again = run(cluster.dir(), &["access", "invite", "admin", "--role", "analyst"]);
-    assert!(text(&again.stdout).contains("for admin (admin)"), "{again:?}");
-    assert!(text(&again.stderr).contains("keeps the role admin"), "{again:?}");
+    assert!(cluster.run("access invite admin").contains("for admin (admin)"));
+}
+
+#[test]
+fn link_never_grants_more_than_was_asked_for() {
+    let cluster = Cluster::start();
+    cluster.sign_in(0, "ann", "admin");
+
+    for options in ["--role viewer", "--region eu"] {
+        let refused = cluster.exits_with(1, &format!("access invite ann {options}"));
+        assert!(refused.contains("already exists") && !refused.contains("wfl_"), "{refused}");
+    }
+    let invite =
+        |role| cluster.request(0, "POST /api/v1/links", &json!({ "name": "ann", "role": role })).0;
+    assert_eq!(["viewer", "admin"].map(invite), [409, 201]);
 }
 
 #[test]

@@ -59,7 +59,7 @@ fn sign_in(cluster: &Cluster, node: u16, code: &str) -> u16 {
 fn password_needs_a_code_that_no_node_has_accepted_before() {
     let cluster = Cluster::start();
     let ann = with_password(&cluster, "ann");
-    let earlier = Session::sign_in(cluster.port + 1, &invite(cluster.dir(), "ann", "viewer"));
+    let earlier = Session::sign_in(cluster.port + 1, &invite(cluster.dir(), "ann", "responder"));
     assert_eq!(sign_in(&cluster, 1, ""), 201);
 
     let (key, recovery_codes) = enroll(&ann);
@@ -135,7 +135,7 @@ fn removal_takes_a_code_or_a_new_link() {
     assert_eq!(["", "00000", &recovery_codes[0]].map(|code| remove(&ann, code)), [403, 403, 303]);
 
     enroll(&ann);
-    let invited = Session::sign_in(cluster.port, &invite(cluster.dir(), "ann", "viewer"));
+    let invited = Session::sign_in(cluster.port, &invite(cluster.dir(), "ann", "responder"));
     assert_eq!(remove(&invited, ""), 303);
     assert_eq!(sign_in(&cluster, 0, ""), 201);
 }

@@ -222,7 +222,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("linfa-logistic", &["fitting"], "logistic regression"),
     ("linfa-reduction", &["fitting"], "PCA, with a fixed seed"),
     ("rand_xoshiro", &["fitting"], "the seeded generator that k-means takes"),
-    ("percent-encoding", &["parsers", "rules"], "the URIs of requests"),
+    ("percent-encoding", &["parsers", "rules", "coordination"], "the URIs of requests"),
     (
         "regex",
         &["search", "parsers", "response"],

@@ -10,6 +10,7 @@ use crate::control::ControlRequest;
 use crate::replication::{ReplicaStorage, WallClock};
 use crate::rpc::Registry;
 use crate::transport::{RequestHandler, Transport};
+use coordination::control_log::access::TokenId;
 use coordination::control_log::tenants::TenantSettings;
 use coordination::control_log::{Command, ControlLog};
 use domain::{Text, lock};
@@ -68,6 +69,13 @@ impl ControlLogReader {
         let Some(inner) = self.0.upgrade() else { return true };
         let is_disabled = |tenant| inner.consensus.with_log(|log| log.is_disabled_in(tenant, user));
         inner.tenant.as_deref().is_some_and(is_disabled)
+    }
+
+    /// Returns whether a key or link of this tenant is suspended; see
+    /// [`ControlLog::is_suspended_in`]. It fails closed after shutdown.
+    pub fn is_suspended(&self, id: &TokenId) -> bool {
+        let Some(inner) = self.0.upgrade() else { return true };
+        inner.consensus.with_log(|log| log.is_suspended_in(inner.tenant.as_deref(), id))
     }
 
     /// Returns whether channels and playbooks may use this node's files, programs and private

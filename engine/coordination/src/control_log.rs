@@ -207,7 +207,7 @@ impl ControlLog {
             .filter(|name| self.reach.for_user(name).is_empty())
     }
 
-    /// Authenticates a session or API key, unless it is unknown or expired or its user is locked.
+    /// Authenticates a session or API key, unless it has expired or its user or creator is locked.
     pub fn authenticate(&self, id: &TokenId, now: Timestamp) -> Option<AuthenticatedCaller> {
         let caller = self.access.authenticate(id, now)?;
         let regions = match caller.kind {
@@ -381,8 +381,21 @@ impl ControlLog {
         if level <= self.level() {
             return CommandReply::Unchanged;
         }
+
+        let is_migrated = self.supports(Feature::RemovalRevokesKeys);
         self.level = Some(level);
+        if !is_migrated && self.supports(Feature::RemovalRevokesKeys) {
+            self.migrate_creators();
+        }
         CommandReply::Done
+    }
+
+    fn migrate_creators(&mut self) {
+        self.access.migrate_creators(&self.audit);
+        self.prune_access();
+        for tenant in self.tenants.all.values_mut() {
+            tenant.log.migrate_creators();
+        }
     }
 
     fn on_membership(&mut self, command: &Command) -> ApplyResult {
@@ -479,29 +492,36 @@ impl ControlLog {
 
     /// Changes users or tokens, then drops what belonged to the removed ones.
     fn on_access(&mut self, command: &Command) -> ApplyResult {
-        let is_locked =
-            |log: &Self, name| log.access.users().get(name).is_some_and(|user| user.locked);
         let user = match command {
             Command::PutUser { name, .. } | Command::PutScopedUser { name, .. } => Some(name),
             _ => None,
         };
-        let was_locked = user.is_some_and(|name| is_locked(self, name));
+        let was_locked = user.is_some_and(|name| self.access.is_locked(name));
 
         let reply = self.change_access(command);
 
         // An unlock counts too, because a user whom an earlier release locked still has sessions.
         if let Some(name) = user
-            && is_locked(self, name) != was_locked
+            && self.access.is_locked(name) != was_locked
             && self.supports(Feature::LocksEndSessions)
         {
             self.access.revoke_other_sessions(name, None);
         }
+        if let (Command::RemoveUser(name), Ok(_)) = (command, &reply)
+            && self.supports(Feature::RemovalRevokesKeys)
+        {
+            self.access.revoke_created_by(name);
+        }
 
+        self.prune_access();
+        reply
+    }
+
+    fn prune_access(&mut self) {
         self.reach.prune(&self.access);
         self.sites.prune(&self.access);
         self.preferences.prune(&self.access);
         self.second_factors.prune(&self.access);
-        reply
     }
 
     fn change_access(&mut self, command: &Command) -> ApplyResult {
@@ -539,7 +559,7 @@ impl ControlLog {
             }
             Command::PutScopedUser { name, role, regions, locked, now } => {
                 RegionScopes::check(regions, &self.nodes)?;
-                let is_locked = access.users().get(name).is_some_and(|person| person.locked);
+                let is_locked = access.is_locked(name);
                 let reply =
                     access.put_user(name, *role, locked.unwrap_or(is_locked), *now, max_users)?;
                 Ok(if scopes.set_user(name, regions) { CommandReply::Done } else { reply })

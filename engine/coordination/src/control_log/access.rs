@@ -2,6 +2,11 @@
 //!
 //! A token is a secret of 32 random bytes. Only its hash is stored, so reading this state does not
 //! allow impersonation. A sign-in link is a single-use token that is exchanged for a session.
+//!
+//! API keys and links *follow* the user who created them: a lock suspends them, and a removal
+//! revokes them. The keys that only send logs do not, because detection would go blind.
+
+mod migration;
 
 use super::limits::{
     MAX_API_KEYS, MAX_PASSWORD_HASH_BYTES, MAX_SESSIONS_PER_USER, MAX_SIGN_IN_LINKS,
@@ -59,10 +64,22 @@ pub struct AccessToken {
     pub name: Text,
     /// The granted role. Sessions use the user's current role instead.
     pub role: Role,
-    /// The issuer.
+    /// The user or operator who created it, directly or through an API key.
     pub by: Text,
     pub since: Timestamp,
     pub until: Timestamp,
+}
+
+impl AccessToken {
+    /// Returns whether the token works only while its creator has access.
+    pub const fn follows_creator(&self) -> bool {
+        match self.kind {
+            // Whatever its role, a link for an existing user grants that user's.
+            TokenKind::Link => true,
+            TokenKind::Key => self.role.is_for_users(),
+            TokenKind::Session => false,
+        }
+    }
 }
 
 /// A user account.
@@ -105,6 +122,26 @@ impl AccessControl {
         &self.passes
     }
 
+    pub fn is_locked(&self, user: &str) -> bool {
+        self.people.get(user).is_some_and(|user| user.locked)
+    }
+
+    /// Returns whether a key or link is out of use until its creator is unlocked.
+    pub fn is_suspended(&self, token: &AccessToken) -> bool {
+        token.follows_creator() && self.is_locked(&token.by)
+    }
+
+    /// Returns the unexpired keys and links that a user has created.
+    pub fn created_by(
+        &self,
+        user: &str,
+        now: Timestamp,
+    ) -> impl Iterator<Item = (&TokenId, &AccessToken)> {
+        self.passes.iter().filter(move |(_, token)| {
+            token.kind != TokenKind::Session && *token.by == *user && now < token.until
+        })
+    }
+
     /// Returns a copy with empty password hashes, which still shows who has a password.
     #[must_use]
     pub fn without_passwords(&self) -> Self {
@@ -115,12 +152,13 @@ impl AccessControl {
         access
     }
 
-    /// Authenticates a session or API key. Returns `None` for an expired token, a locked user or a
-    /// sign-in link. The result has no region scope; the control log adds it.
+    /// Authenticates a session or API key. Returns `None` for an expired or suspended token, a
+    /// locked user or a sign-in link. The result has no region scope; the control log adds it.
     pub(super) fn authenticate(&self, id: &TokenId, now: Timestamp) -> Option<AuthenticatedCaller> {
         let token = self.passes.get(id).filter(|token| now < token.until)?;
         let role = match token.kind {
             TokenKind::Link => return None,
+            TokenKind::Key if self.is_suspended(token) => return None,
             TokenKind::Key => token.role,
             TokenKind::Session => self.people.get(&token.name).filter(|user| !user.locked)?.role,
         };
@@ -155,11 +193,16 @@ impl AccessControl {
         Ok(CommandReply::Done)
     }
 
-    /// Removes a user with their links and sessions. API keys remain.
+    /// Removes a user with the links and sessions that sign them in.
     pub(super) fn remove_user(&mut self, name: &Text) -> ApplyResult {
         self.people.remove(name).ok_or_else(|| unknown(ObjectKind::User, name))?;
         self.passes.retain(|_, token| token.kind == TokenKind::Key || token.name != *name);
         Ok(CommandReply::Done)
+    }
+
+    /// Revokes the keys and links that follow a user.
+    pub(super) fn revoke_created_by(&mut self, user: &Text) {
+        self.passes.retain(|_, token| !(token.follows_creator() && token.by == *user));
     }
 
     /// Sets a user's password and revokes all their sessions except `keep`.

@@ -104,6 +104,7 @@ pub enum Feature {
     ReminderEvents,
     QuotedCommands,
     SourceUrls,
+    RemovalRevokesKeys,
 }
 
 impl Feature {
@@ -164,6 +165,7 @@ impl Feature {
             | Self::ReminderEvents
             | Self::Subscriptions => 5,
             Self::QuotedCommands | Self::SourceUrls => 6,
+            Self::RemovalRevokesKeys => 6,
         })
     }
 
@@ -233,6 +235,7 @@ impl fmt::Display for Feature {
             Self::ReminderEvents => "webhooks that subscribe to reminders",
             Self::QuotedCommands => "channels that quote commands",
             Self::SourceUrls => "secret URLs of rules and packs",
+            Self::RemovalRevokesKeys => "revoking the keys of removed users",
             Self::ManyUsers => "more than 256 users",
         })
     }

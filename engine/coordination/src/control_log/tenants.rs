@@ -222,7 +222,7 @@ impl ControlLog {
         let log = self.of_tenant(tenant)?;
         let caller = log.authenticate(id, now);
         if caller.is_some() || tenant.is_none() {
-            return caller;
+            return caller.filter(|_| !self.is_suspended_in(tenant, id));
         }
 
         // The token is not the tenant's own, so it may be the session of a guest.
@@ -241,6 +241,27 @@ impl ControlLog {
         let role = guest.role;
         let regions = log.reach.for_user(&name);
         Some(AuthenticatedCaller { name, role, kind: None, regions, site: None })
+    }
+
+    /// Returns whether the creator of a tenant's key or link is locked, there or at the provider.
+    pub fn is_suspended_in(&self, tenant: Option<&str>, id: &TokenId) -> bool {
+        let Some(log) = self.of_tenant(tenant) else { return false };
+        let Some(token) = log.access.tokens().get(id).filter(|token| token.follows_creator())
+        else {
+            return false;
+        };
+
+        let is_locked_elsewhere =
+            |tenant| self.is_locked_guest(&token.by) || self.is_disabled_in(tenant, &token.by);
+        log.access.is_suspended(token) || tenant.is_some_and(is_locked_elsewhere)
+    }
+
+    /// Returns whether `name` is the [`guest_name`] of a locked user.
+    fn is_locked_guest(&self, name: &str) -> bool {
+        name.strip_suffix(GUEST_SUFFIX).is_some_and(|prefix| {
+            let mut users = self.access.users().iter();
+            users.any(|(user, account)| account.locked && guest_prefix(user) == prefix)
+        })
     }
 
     /// Returns whether a guest account may have been meant for another user with the same guest

@@ -6,11 +6,13 @@
 use super::client::unexpected;
 use super::{ClusterClient, CommitOutcome, Error};
 use cluster::control::{ControlRequest, ControlResponse};
+use cluster::transport::Principal;
 use coordination::control_log::access::{AccessControl, AccessToken, TokenId, TokenKind};
 use coordination::control_log::second_factors::SecondFactorChange;
 use coordination::control_log::{Command, RegionScopes, audit};
 use coordination::roles::Role;
 use domain::{Text, Timestamp};
+use formatting::visible;
 use host::clock::wall;
 use host::entropy::secret;
 use std::collections::BTreeSet;
@@ -56,6 +58,46 @@ impl IssuedToken {
 
 pub fn region_set(regions: &[String]) -> BTreeSet<Text> {
     regions.iter().map(|region| region.as_str().into()).collect()
+}
+
+/// The reason why a link for an existing user would not grant what it was requested for.
+#[derive(Debug, thiserror::Error)]
+pub enum InvitationError {
+    #[error("user {name} is locked; unlock them first")]
+    Locked { name: String },
+    #[error(
+        "user {name} already exists with the role {role}, which a link would grant; invite them \
+         with that role, or change it first under Manage > Users"
+    )]
+    OtherRole { name: String, role: Role },
+    #[error(
+        "user {name} already exists with other regions, which a link would keep; invite them \
+         without regions, or change those first under Manage > Users"
+    )]
+    OtherRegions { name: String },
+}
+
+/// Checks that a link for `name` would sign them in with this role, and these regions if any.
+pub fn check_invitation(
+    access: &AccessControl,
+    scopes: &RegionScopes,
+    name: &str,
+    role: Role,
+    regions: &[String],
+) -> Result<(), InvitationError> {
+    let Some(user) = access.users().get(name) else { return Ok(()) };
+    let has_other_regions = !regions.is_empty() && region_set(regions) != scopes.for_user(name);
+
+    let name = visible(name);
+    if user.locked {
+        Err(InvitationError::Locked { name })
+    } else if user.role != role {
+        Err(InvitationError::OtherRole { name, role: user.role })
+    } else if has_other_regions {
+        Err(InvitationError::OtherRegions { name })
+    } else {
+        Ok(())
+    }
 }
 
 /// A stored sign-in link or API key.
@@ -124,6 +166,20 @@ impl ClusterClient {
         let issued = issue_token(kind, name, role, "", secs).limited_to(regions);
         self.propose(issued.command.clone()).await?;
         Ok(issued)
+    }
+
+    /// Fails if this client's operator has the name of a locked user, which suspends the keys and
+    /// links that they create.
+    pub fn check_operator_is_unlocked(&self, access: &AccessControl) -> Result<(), Error> {
+        match self.transport.identity().principal {
+            Principal::Operator { name, .. } if access.is_locked(&name) => {
+                Err(Error::Declined(format!(
+                    "your certificate has the name of the locked user {name}; unlock that user, \
+                     or use another certificate"
+                )))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Revokes the link or API key whose ID starts with `prefix`.

@@ -64,7 +64,10 @@ mod workloads;
 pub use self::actors::ActorDetail;
 pub use self::learning::RetrainingUpdate;
 pub use self::privacy::FoundSubject;
-pub use access::{AuditPage, FoundToken, IssuedToken, find_token, issue_token, region_set};
+pub use access::{
+    AuditPage, FoundToken, InvitationError, IssuedToken, check_invitation, find_token, issue_token,
+    region_set,
+};
 pub use archive::{Object as ArchiveObject, PartitionColumns};
 pub use archive_export::ArchiveListing;
 pub use assignees::{AssigneeError, Operator, resolve_assignee};

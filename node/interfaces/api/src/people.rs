@@ -1,17 +1,18 @@
 //! Endpoints for users, invitation links and API keys.
 
 use super::body::Object;
+use super::guard::extract_secret;
 use super::limits::{KEY_DAYS, LINK_TTL_SECS, SECS_PER_DAY};
 use super::problem::Problem;
-use super::{SharedState, sign_in_path};
-use admin::{find_token, issue_token, region_set};
+use super::{ApiState, SharedState, sign_in_path};
+use admin::{IssuedToken, check_invitation, find_token, issue_token, region_set};
 use axum::extract::Path;
-use axum::http::StatusCode;
+use axum::http::{HeaderMap, StatusCode};
 use axum::{Extension, Json};
 use coordination::control_log::access::{
     AccessToken, AuthenticatedCaller, TokenId, TokenKind, User,
 };
-use coordination::control_log::{Command, ControlLog, RegionScopes};
+use coordination::control_log::{Command, ControlLog};
 use coordination::roles::Role;
 use domain::Text;
 use formatting::time;
@@ -64,7 +65,8 @@ pub struct UpdateUserRequest {
     /// The user's role.
     #[schema(value_type = String, example = "analyst")]
     role: Role,
-    /// Disables the user immediately, until set back to false.
+    /// Disables the user immediately, until set back to false. That suspends the API keys and
+    /// links that they have created, except the keys of shippers and edge nodes.
     #[serde(default)]
     locked: bool,
     /// The regions in which the user may make changes. Empty means all; omit to leave them
@@ -79,7 +81,7 @@ pub struct InviteRequest {
     /// The user's name.
     #[schema(example = "ann", min_length = 1, max_length = 64)]
     name: String,
-    /// The role, if the user is new.
+    /// The role of a new user, or the current role of an existing one.
     #[schema(value_type = String, example = "analyst")]
     role: Role,
     /// The regions in which a new user may make changes. Empty means all.
@@ -143,8 +145,10 @@ pub struct KeyView {
     /// The key's role.
     #[schema(value_type = String, example = "viewer")]
     role: Role,
-    /// The user that created the key.
+    /// The user that created the key, directly or with another key.
     by: String,
+    /// Whether the key is refused, because that user is locked.
+    suspended: bool,
     /// The creation time.
     since: String,
     /// The expiry time.
@@ -154,15 +158,16 @@ pub struct KeyView {
 }
 
 impl KeyView {
-    fn new(id: &TokenId, token: &AccessToken, scopes: &RegionScopes) -> Self {
+    fn new(id: &TokenId, token: &AccessToken, log: &ControlLog) -> Self {
         Self {
             id: id.to_string(),
             name: token.name.to_string(),
             role: token.role,
             by: token.by.to_string(),
+            suspended: log.access().is_suspended(token),
             since: time(token.since),
             until: time(token.until),
-            regions: to_strings(&scopes.for_token(id)),
+            regions: to_strings(&log.region_scopes().for_token(id)),
         }
     }
 }
@@ -230,6 +235,9 @@ fn protect_last_admin(log: &ControlLog, name: &str) -> Result<(), Problem> {
 }
 
 /// Remove a user
+///
+/// Revokes the API keys and links that they have created, except the keys of shippers and edge
+/// nodes.
 #[utoipa::path(
     delete,
     path = "/api/v1/people/{name}",
@@ -247,10 +255,52 @@ pub async fn remove_person(
     Ok(StatusCode::NO_CONTENT)
 }
 
+/// Returns the person who is responsible for the tokens that the caller creates. For an API key,
+/// that is its own creator, so that a lock also reaches the keys that were created with it.
+fn creator(
+    api: &ApiState,
+    caller: AuthenticatedCaller,
+    headers: &HeaderMap,
+) -> Result<Text, Problem> {
+    if caller.kind != Some(TokenKind::Key) {
+        return Ok(caller.name);
+    }
+
+    let secret = extract_secret(headers, &api.cookie).unwrap_or_default();
+    let id = TokenId::from_secret(secret.as_bytes());
+    let creator = api.control.read(|log| Some(log.access().tokens().get(&id)?.by.clone()))?;
+    creator.ok_or_else(|| Problem::unauthorized("the API key has been revoked"))
+}
+
+/// Commits a new key or link, with the site of its logs, if any.
+async fn commit_token(
+    api: &ApiState,
+    headers: &HeaderMap,
+    issued: &IssuedToken,
+    site: Option<String>,
+) -> Result<(), Problem> {
+    api.control.propose(issued.command.clone()).await?;
+
+    let completed = async {
+        if let Some(site) = site {
+            api.control.propose(Command::BindApiKey { key: issued.id, site: site.into() }).await?;
+        }
+        // A removal of the caller that overtook this request has not revoked the token.
+        api.control.catch_up().await?;
+        api.authenticate(headers).map(drop)
+    };
+    let result = completed.await;
+    if result.is_err() {
+        // If this fails too, the token is harmless: its secret is never shown.
+        let _ = api.control.propose(Command::RevokeToken(issued.id)).await;
+    }
+    result
+}
+
 /// Invite a user
 ///
-/// The link can be used once, within a day. For an existing user it is a new sign-in link and does
-/// not change the role.
+/// The link can be used once, within a day. For an existing user it is a new sign-in link, and is
+/// refused if they are locked or have another role or other regions.
 #[utoipa::path(
     post,
     path = "/api/v1/links",
@@ -262,12 +312,19 @@ pub async fn remove_person(
 pub async fn invite(
     api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
+    headers: HeaderMap,
     Json(Object(request)): Json<Object<InviteRequest>>,
 ) -> Result<(StatusCode, Json<InviteResponse>), Problem> {
-    let issued =
-        issue_token(TokenKind::Link, &request.name, request.role, &caller.name, LINK_TTL_SECS)
-            .limited_to(&request.regions);
-    api.control.propose(issued.command).await?;
+    let InviteRequest { name, role, regions } = request;
+    let checked = api
+        .control
+        .read(|log| check_invitation(log.access(), log.region_scopes(), &name, role, &regions))?;
+    checked.map_err(|error| Problem::conflict(error.to_string()))?;
+
+    let by = creator(&api, caller, &headers)?;
+    let issued = issue_token(TokenKind::Link, &name, role, &by, LINK_TTL_SECS).limited_to(&regions);
+    commit_token(&api, &headers, &issued, None).await?;
+
     let link = sign_in_path(api.tenant.as_deref(), &issued.secret);
     Ok((StatusCode::CREATED, Json(InviteResponse { link, until: time(issued.until) })))
 }
@@ -283,7 +340,7 @@ pub async fn invite(
 pub async fn keys(api: SharedState) -> Result<Json<Vec<KeyView>>, Problem> {
     let all = api.control.read(|log| {
         let keys = log.access().tokens().iter().filter(|(_, token)| token.kind == TokenKind::Key);
-        keys.map(|(id, token)| KeyView::new(id, token, log.region_scopes())).collect()
+        keys.map(|(id, token)| KeyView::new(id, token, log)).collect()
     });
     Ok(Json(all?))
 }
@@ -301,6 +358,7 @@ pub async fn keys(api: SharedState) -> Result<Json<Vec<KeyView>>, Problem> {
 pub async fn make_key(
     api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
+    headers: HeaderMap,
     Json(Object(request)): Json<Object<CreateKeyRequest>>,
 ) -> Result<(StatusCode, Json<CreateKeyResponse>), Problem> {
     if !KEY_DAYS.contains(&request.days) {
@@ -310,18 +368,10 @@ pub async fn make_key(
     }
 
     let seconds = f64::from(request.days) * SECS_PER_DAY;
-    let issued = issue_token(TokenKind::Key, &request.name, request.role, &caller.name, seconds)
+    let by = creator(&api, caller, &headers)?;
+    let issued = issue_token(TokenKind::Key, &request.name, request.role, &by, seconds)
         .limited_to(&request.regions);
-    api.control.propose(issued.command).await?;
-
-    if let Some(site) = request.site {
-        let bind = Command::BindApiKey { key: issued.id, site: site.into() };
-        if let Err(problem) = api.control.propose(bind).await {
-            // If this fails too, the key is harmless: its secret is never shown.
-            let _ = api.control.propose(Command::RevokeToken(issued.id)).await;
-            return Err(problem);
-        }
-    }
+    commit_token(&api, &headers, &issued, request.site).await?;
 
     let id = issued.id.to_string();
     let until = time(issued.until);

@@ -219,6 +219,17 @@ async fn check_password(api: &ApiState, name: &str, password: String) -> Result<
     Ok(())
 }
 
+/// Returns 403 if the creator of a link is locked.
+async fn check_link(api: &ApiState, link: &TokenId) -> Result<(), Problem> {
+    // The leader would redeem a link that this node does not know yet.
+    api.control.catch_up().await?;
+    if api.control.is_suspended(link) {
+        let detail = "the user who created this sign-in link is locked; ask for a new link";
+        return Err(Problem::forbidden(detail));
+    }
+    Ok(())
+}
+
 /// Checks the credentials, commits a session and sets its cookie. Sessions are issued with the
 /// placeholder role `Viewer`, because they always have their user's current role.
 async fn start_session(
@@ -230,9 +241,10 @@ async fn start_session(
     let mut cookies = Vec::new();
     let (seconds, issued) = match credentials {
         SignInRequest::Link { link } => {
+            let link = TokenId::from_secret(link.as_bytes());
+            check_link(api, &link).await?;
             // The user and the creator stay empty: redeeming takes them from the link.
             let session = issue_token(TokenKind::Session, "", Role::Viewer, "", SESSION_TTL_SECS);
-            let link = TokenId::from_secret(link.as_bytes());
             let now = api.clock.wall();
             let redeem =
                 Command::RedeemSignInLink { link, session: session.id, now, until: session.until };

@@ -79,7 +79,8 @@ pub(crate) fn access(
     let valid_keys =
         access.tokens().values().filter(|token| token.kind == TokenKind::Key && now < token.until);
     let keys = valid_keys.map(|key| {
-        let state = format!("expires {}", time(key.until));
+        let suspended = if access.is_suspended(key) { "suspended, " } else { "" };
+        let state = format!("{suspended}expires {}", time(key.until));
         vec![key.name.to_string(), "API key".into(), role(key.role), time(key.since), state]
     });
 

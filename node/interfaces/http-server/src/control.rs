@@ -65,6 +65,25 @@ impl ControlLogHandle {
         }
     }
 
+    /// Returns whether a key or link is out of use, because its creator is locked.
+    pub fn is_suspended(&self, id: &TokenId) -> bool {
+        match self {
+            Self::Cluster(reader) => reader.is_suspended(id),
+            Self::Standalone(log) => lock(log).is_suspended_in(None, id),
+        }
+    }
+
+    /// Waits until this node has applied every command that was committed before the call.
+    ///
+    /// # Errors
+    /// Returns 503 if no quorum confirms that in time.
+    pub async fn catch_up(&self) -> Result<(), Problem> {
+        let Self::Cluster(reader) = self else { return Ok(()) };
+        reader.read_committed(|_| ()).await.ok_or_else(|| {
+            Problem::unavailable("this node cannot reach a quorum; retry later or on another node")
+        })
+    }
+
     /// Returns the node's status, or `None` in standalone mode.
     pub fn status(&self) -> Option<NodeStatus> {
         match self {

@@ -62,12 +62,29 @@ pub fn plan(api: &Console, form: &Form) -> ActionPlan {
         }
         ("lock" | "unlock", Some(user)) => {
             let body = json!({ "role": user.role, "locked": act == "lock" });
-            ApiCall::new("PUT", path, body).confirmed_by(format!("User {shown} {act}ed"))
+            let spared = if act == "lock" { spared_keys(api, name) } else { String::new() };
+            ApiCall::new("PUT", path, body).confirmed_by(format!("User {shown} {act}ed{spared}"))
         }
         ("remove", _) => {
-            ApiCall::new("DELETE", path, Value::Null).confirmed_by(format!("User {shown} removed"))
+            let message = format!("User {shown} removed{}", spared_keys(api, name));
+            ApiCall::new("DELETE", path, Value::Null).confirmed_by(message)
         }
         _ => Err("select an action".into()),
+    }
+}
+
+/// Returns a sentence that names the keys that outlast a user's access, if there are any.
+fn spared_keys(api: &Console, user: &str) -> String {
+    let names = api.control.read(|log| {
+        let keys = log.access().created_by(user, api.wall()).map(|(_, token)| token);
+        let spared = keys.filter(|key| !key.follows_creator());
+        spared.map(|key| visible(&key.name)).collect::<Vec<_>>()
+    });
+    match names {
+        Ok(names) if !names.is_empty() => {
+            format!(". These keys of theirs can still send logs: {}", names.join(", "))
+        }
+        _ => String::new(),
     }
 }
 

@@ -156,6 +156,7 @@ impl UsersView<'_> {
                 (self.regions_cell(&regions))
                 td data-label="by" {
                     @if token.by.is_empty() { "command line" } @else { (visible(&token.by)) }
+                    @if self.log.access().is_suspended(token) { " " b.bad { "Suspended" } }
                 }
                 td data-label="expires" { (time_tag(token.until, self.now)) }
                 td.r {
@@ -216,8 +217,9 @@ impl UsersView<'_> {
                         form.stack method="post" action="/do/user" {
                             (hidden_fields("remove", Some(name)))
                             p.what {
-                                "Deletes the account, its sessions and its sign-in links. API keys \
-                                 that the user created stay valid."
+                                "Deletes the account and its sessions, and revokes the API keys \
+                                 and links that the user created. Keys that only send logs stay \
+                                 valid."
                             }
                             div.acts { button.btn.stop { "Remove " (visible(name)) } }
                         }
