@@ -43,6 +43,7 @@ mod memory;
 mod networks;
 mod ordinary_activity;
 mod ordinary_days;
+mod ordinary_month;
 mod outputs;
 mod packets;
 mod parallel_decoding;

@@ -9,6 +9,7 @@ use crate::losses::{Loss, Losses};
 use crate::mailbox::{Envelope, Inbox, MessageGuard};
 use crate::observe::Observed;
 use detection::engine::match_rules;
+use domain::{Body, Event};
 use features::state::StateEntry;
 use features::{FeatureBatch, FeatureLimits, Featurizer};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
@@ -95,6 +96,11 @@ impl Actor for FeaturesActor {
     }
 }
 
+/// Returns whether an event trains an account's profile, which is all that a late one misses.
+const fn trains_profile(event: &Event) -> bool {
+    matches!(event.body, Body::Authentication(_)) && event.user.is_some()
+}
+
 impl FeaturesState {
     fn restore(&mut self, entries: &[StateEntry]) {
         for entry in entries {
@@ -124,8 +130,9 @@ impl FeaturesActor {
             dispatched;
 
         let features = state.featurizer.extract(&batch, rows, &contexts, bundle);
-        let late = features.rows.iter().filter(|row| contexts[**row as usize].late).count();
-        self.losses.record(Loss::EventLate, late as u64);
+        let late = features.rows.iter().map(|row| *row as usize).filter(|row| contexts[*row].late);
+        let late = late.filter(|row| trains_profile(&batch.events[*row]));
+        self.losses.record(Loss::EventLate, late.count() as u64);
         // `discarded` holds the losses of the dispatcher's node-wide tables.
         for tables in [discarded, state.featurizer.take_losses()] {
             self.losses.record(Loss::EntityStateEvicted, tables.evicted);

@@ -33,7 +33,7 @@ macro_rules! losses {
 losses! {
     // Detection
     EventLate, "event_late",
-        "events that arrived over a minute after newer ones of the same host",
+        "logons that arrived over a minute after newer ones of the same host",
         "they were analyzed; check that host's clock, and send old logs in order";
     WindowReset, "window_reset",
         "detection windows cleared because event timestamps were far out of order",

@@ -53,6 +53,7 @@ impl Activities {
 
         // The entry is stored already, and need not be saved again.
         let changed = self.changed.take();
+        let last_seen = saved.last_seen;
         self.remove(entry.site, id);
         self.activities.insert((entry.site, id), saved);
         for (key, node) in nodes {
@@ -60,7 +61,7 @@ impl Activities {
         }
         self.changed = changed;
 
-        self.make_room();
+        self.make_room(last_seen);
         Ok(())
     }
 }

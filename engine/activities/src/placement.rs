@@ -68,7 +68,7 @@ impl Activities {
     pub fn place(&mut self, site: SiteId, event: &Event, hits: &[RuleHit]) -> Option<Placement> {
         let severity = hits.iter().map(|hit| hit.severity).max().unwrap_or_default();
         let record = Record::read(event, severity >= Severity::Low)?;
-        self.make_room();
+        self.make_room(event.time);
 
         let mut placer = Placer {
             table: self,

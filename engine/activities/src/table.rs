@@ -174,7 +174,8 @@ impl Activities {
     }
 
     /// Shrinks the table and the steps to three quarters of their limits, once one is reached.
-    pub(crate) fn make_room(&mut self) {
+    /// An activity that had ended by `now` is no loss, because its findings have its matches.
+    pub(crate) fn make_room(&mut self, now: Timestamp) {
         let max_table_bytes = self.memory.scale(MAX_TABLE_BYTES);
         let max_step_bytes = self.memory.scale(MAX_STEP_BYTES);
         if self.table_bytes() <= max_table_bytes && self.step_bytes <= max_step_bytes {
@@ -186,7 +187,8 @@ impl Activities {
             if self.table_bytes() > max_table_bytes / 4 * 3 {
                 let Some(evicted) = self.remove(site, id) else { continue };
                 self.step_bytes -= evicted.step_bytes();
-                self.losses += u64::from(!evicted.evidence.is_empty());
+                let has_ended = now.since(evicted.last_seen) > MAX_IDLE_SECS;
+                self.losses += u64::from(!has_ended && !evicted.evidence.is_empty());
             } else if self.step_bytes > max_step_bytes / 4 * 3 {
                 let Some(activity) = self.activities.get_mut(&(site, id)) else { continue };
                 self.step_bytes -= activity.step_bytes();

@@ -372,3 +372,19 @@ fn match_is_usual_after_two_days_or_among_five_earlier_actors() {
     assert!(!routines.is_usual(site, &call("bob", 0), "install"));
     assert!(routines.is_usual(site, &call("bob", 1), "install"));
 }
+
+#[test]
+fn ended_activities_make_room_without_a_loss() {
+    let losses = |secs_apart: i64| {
+        let table = Activities::within(MemoryBudget::from_mib(512).unwrap());
+        let mut site = Site { table, ..Site::new() };
+        for number in 0..20_000 {
+            site.secs += secs_apart - 10;
+            site.run_hostile(EXPLORER, &format!("job.exe {number}"));
+        }
+        site.table.losses()
+    };
+
+    assert_eq!(losses(600), 0);
+    assert!(losses(1) > 0);
+}

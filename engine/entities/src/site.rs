@@ -91,8 +91,9 @@ impl Site {
     pub(crate) fn observe(&mut self, pass: &mut Pass<'_>, seed: u64) {
         let before = self.clock.now;
         let at = step(pass.event.time);
-        if !self.clock.admit(at, pass.wall) {
-            pass.is_skipped = true;
+        let is_admitted = self.clock.admit(at, pass.wall);
+        self.skipped += std::mem::take(&mut self.clock.strays);
+        if !is_admitted {
             return;
         }
 

@@ -60,7 +60,7 @@ pub(crate) struct ProfileTable {
     pub memory: MemoryBudget,
     /// The number of profiles that are of hosts.
     pub hosts: usize,
-    /// Entities that were evicted, and events whose entity found no room.
+    /// Entities that were evicted before they were idle, and events whose entity found no room.
     pub dropped: u64,
 }
 
@@ -119,9 +119,6 @@ impl ProfileTable {
 
     /// Frees one of the next few slots, if any is idle or must yield to a confirmed entity.
     fn evict(&mut self, now: Step, is_for_confirmed: bool) -> Option<usize> {
-        // Either an old entity or the new one is lost.
-        self.dropped += 1;
-
         let count = self.slots.len();
         let mut probes = (self.hand..self.hand + PROBES).map(|position| position % count);
         let victim = probes.find(|position| {
@@ -129,6 +126,9 @@ impl ProfileTable {
             (is_for_confirmed && !slot.is_confirmed) || slot.is_idle(now)
         });
         self.hand = victim.unwrap_or(self.hand + PROBES) + 1;
+
+        let is_idle = victim.is_some_and(|position| self.slots[position].is_idle(now));
+        self.dropped += u64::from(!is_idle);
 
         let position = victim?;
         self.index.remove(&self.slots[position].id.0);

@@ -44,7 +44,7 @@ use crate::rows::{self, processes};
 use crate::sketch::{DistinctSketch, RotatingWindow};
 use crate::source_state::TEN_MINUTES;
 use crate::state::group_bit;
-use crate::table::{StateTable, Table, TableLosses};
+use crate::table::{Hour, StateTable, Table, TableLosses};
 use crate::timelines::{TIMELINES, Timelines, WINDOW_SKEW};
 use crate::window_fields::{WindowField, WindowValues};
 pub(crate) use attempts::{Attempts, REPORT_FIELDS};
@@ -152,6 +152,8 @@ pub struct CrossShardState {
     lateness: LatenessTracker,
     /// The cohort that the tables charge new entries to.
     cohort: u8,
+    /// The hour that the tables are set to.
+    hour: Option<Hour>,
 }
 
 impl Default for CrossShardState {
@@ -169,7 +171,7 @@ impl CrossShardState {
         Self {
             destinations: StateTable::new(capacity),
             accounts: StateTable::new(capacity),
-            habits: StateTable::new(capacity),
+            habits: StateTable::for_history(capacity),
             novelty: StateTable::new(MAX_SITES),
             logon_sources: StateTable::new(capacity),
             failure_reports: StateTable::new(capacity),
@@ -177,22 +179,23 @@ impl CrossShardState {
             logon_histories: StateTable::new(capacity),
             first_logons: StateTable::new(capacity),
             copied_logons: StateTable::new(memory.scale(sharing::MAX_COPIED_LOGONS)),
-            principals: StateTable::new(principals),
+            principals: StateTable::for_history(principals),
             principal_windows: StateTable::new(principals),
             workload_keys: StateTable::new(capacity),
             web_scripts: StateTable::new(capacity),
             web_clients: StateTable::new(capacity),
             sites: StateTable::new(2 * MAX_SITES * TIMELINES),
             prevalences: StateTable::new(capacity),
-            host_profiles: StateTable::new(capacity),
+            host_profiles: StateTable::for_history(capacity),
             flood_meters: StateTable::new(capacity),
             watched_networks: StateTable::new(capacity),
-            entity_values: StateTable::new(memory.scale(MAX_LISTS)),
-            site_values: StateTable::new(memory.scale(MAX_LISTS)),
+            entity_values: StateTable::for_history(memory.scale(MAX_LISTS)),
+            site_values: StateTable::for_history(memory.scale(MAX_LISTS)),
             tracks_known_values: true,
             evicted_values: 0,
             lateness: LatenessTracker::default(),
             cohort: 0,
+            hour: None,
         }
     }
 }
@@ -273,6 +276,7 @@ impl CrossShardState {
         context.late = late;
         context.cohort = cohort(source, event);
         self.select_cohort(context.cohort);
+        self.select_hour(event);
 
         let window = &mut context.window;
         let owner = group_bit(event.entity_id());
@@ -323,6 +327,16 @@ impl CrossShardState {
         if std::mem::replace(&mut self.cohort, cohort) != cohort {
             for table in self.tables() {
                 table.set_cohort(cohort);
+            }
+        }
+    }
+
+    #[inline]
+    fn select_hour(&mut self, event: &Event) {
+        let hour = Hour::of(event.time);
+        if self.hour.replace(hour) != Some(hour) {
+            for table in self.tables() {
+                table.set_hour(hour);
             }
         }
     }

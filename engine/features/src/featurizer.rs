@@ -18,7 +18,7 @@ use crate::rows::{self, FeatureRow, api_calls, processes};
 use crate::source_state::{CompactState, PairState, SourceState, TEN_MINUTES};
 use crate::source_windows;
 use crate::state::{Agents, PortsOnHost, Repeats, Subdomains};
-use crate::table::{StateTable, Table, TableLosses};
+use crate::table::{Hour, StateTable, Table, TableLosses};
 use crate::timelines::{Timelines, WINDOW_SKEW};
 use crate::window_fields::{WindowField, WindowValues};
 use domain::entity::hash_bytes;
@@ -144,6 +144,8 @@ pub struct Featurizer {
     repeats: StateTable<Repeats>,
     /// The cohort that the tables charge new entries to.
     cohort: u8,
+    /// The hour that the tables are set to.
+    hour: Option<Hour>,
     row: FeatureRow,
 }
 
@@ -160,6 +162,7 @@ impl Featurizer {
             agents: StateTable::new(limits.hot),
             repeats: StateTable::new(pairs),
             cohort: 0,
+            hour: None,
             row: FeatureRow::default(),
         }
     }
@@ -181,6 +184,20 @@ impl Featurizer {
     fn select_site(&mut self, site: SiteId) {
         for table in self.tables() {
             table.set_site(site);
+        }
+    }
+
+    #[inline]
+    fn select_cohort_and_hour(&mut self, cohort: u8, hour: Hour) {
+        if self.cohort == cohort && self.hour == Some(hour) {
+            return;
+        }
+
+        self.cohort = cohort;
+        self.hour = Some(hour);
+        for table in self.tables() {
+            table.set_cohort(cohort);
+            table.set_hour(hour);
         }
     }
 
@@ -216,11 +233,7 @@ impl Featurizer {
             let event = &batch.events[index as usize];
             let context = &contexts[index as usize];
             let entity = event.entity_id();
-            if std::mem::replace(&mut self.cohort, context.cohort) != context.cohort {
-                for table in self.tables() {
-                    table.set_cohort(context.cohort);
-                }
-            }
+            self.select_cohort_and_hour(context.cohort, Hour::of(event.time));
 
             let sequence = self.update_state(event, entity, window);
             rows::fill(event, event.raw.len as usize, window, &mut self.row);

@@ -10,7 +10,7 @@
 use crate::cross_shard::{CrossShardState, HOST_FIELDS, REPORT_FIELDS, network_hash};
 use crate::geo::is_location_field;
 use crate::state::{Checkpointed, Error, StateEntry, StateKind, append_changed, decode_entry};
-use crate::table::{StateTable, Table as _, TableLosses};
+use crate::table::{Hour, StateTable, Table as _, TableLosses};
 use crate::window_fields::{WindowField, WindowValues};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
@@ -181,6 +181,7 @@ impl IdentityState {
         let source = SourceId((log % SOURCE_IDS) as u32);
         let values = self.windows.observe_event(source, logon).window;
 
+        self.presences.set_hour(Hour::of(logon.time));
         let mut fields = Vec::new();
         // Equal private addresses at two sites may be different hosts.
         let public = logon.src.as_ref().filter(|src| !src.host.is_internal());

@@ -3,6 +3,9 @@
 //! Every entry belongs to the cohort whose event created it. While one cohort holds more than half
 //! of a full table, only its entries are evicted, so a flood cannot flush the state of the others.
 //!
+//! An entry that no event has used for a long time is *idle*. Ordinary logs fill every table in the
+//! end, so evicting an idle entry is no loss. One in use is spared while there are idle ones.
+//!
 //! Sites share a table and its capacity, but not its entries: a key refers to the current site.
 //!
 //! Keys are already hashes (of entities or pairs), so they are not hashed again. No iteration order
@@ -14,9 +17,31 @@
 //! A *cohort* is a kind of traffic, such as the flows from outside in one log. A site's *salt* is a
 //! constant that is XORed into its keys.
 
-use domain::SiteId;
+use domain::{SiteId, Timestamp};
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
+
+/// The hours without use after which an entry is idle: twice the longest window of an entity, and
+/// the pause that ends an activity.
+const IDLE_HOURS: i16 = 12;
+
+/// The same for what an entity usually does, which a weekend or a short leave must not end.
+const HISTORY_IDLE_HOURS: i16 = 7 * 24;
+
+/// An hour of event time. It wraps after seven years, so that it fits into the padding of a slot.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Hour(i16);
+
+impl Hour {
+    #[inline]
+    pub fn of(time: Timestamp) -> Self {
+        Self((time.micros() / 3_600_000_000) as i16)
+    }
+
+    const fn since(self, earlier: Self) -> i16 {
+        self.0.wrapping_sub(earlier.0)
+    }
+}
 
 /// An identity hasher for 64-bit keys.
 #[derive(Clone, Default)]
@@ -40,6 +65,7 @@ struct Slot<V> {
     key: u64,
     /// Whether the entry was used since the clock hand last passed it.
     used: bool,
+    used_at: Hour,
     /// Whether the slot is in the changed list.
     changed: bool,
     /// Bitwise OR of the owners that changed the entry since the last checkpoint.
@@ -60,11 +86,11 @@ pub struct EntryId {
 /// State that tables have discarded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct TableLosses {
-    /// Entries evicted from a full table.
+    /// Entries evicted from a full table before they were idle.
     pub evicted: u64,
     /// Entries cleared for an event that was older than all timelines of its entity.
     pub reset: u64,
-    /// Values evicted from a full list of known values.
+    /// Recent values evicted from a full list of known values.
     pub evicted_values: u64,
 }
 
@@ -86,6 +112,9 @@ pub trait Table {
     /// Selects the site that keys refer to from now on.
     fn set_site(&mut self, site: SiteId);
 
+    /// Sets the time of the events that follow. Without one, no entry becomes idle.
+    fn set_hour(&mut self, hour: Hour);
+
     /// Returns the losses since the last call.
     fn take_losses(&mut self) -> TableLosses;
 
@@ -100,6 +129,17 @@ impl<V: Default> Table for StateTable<V> {
 
     fn set_site(&mut self, site: SiteId) {
         self.site = site;
+    }
+
+    #[inline]
+    fn set_hour(&mut self, hour: Hour) {
+        self.hour = hour;
+        // A checkpoint does not say when its entries were last used.
+        if !std::mem::replace(&mut self.has_hour, true) {
+            for slot in &mut self.slots {
+                slot.used_at = hour;
+            }
+        }
     }
 
     fn take_losses(&mut self) -> TableLosses {
@@ -123,6 +163,11 @@ pub struct StateTable<V> {
     hand: usize,
     capacity: usize,
     losses: TableLosses,
+    hour: Hour,
+    has_hour: bool,
+    idle_hours: i16,
+    /// The evictions that pass before idle entries are searched again, after none was found.
+    search_delay: usize,
     site: SiteId,
     /// The cohort of new entries.
     cohort: u8,
@@ -147,6 +192,10 @@ impl<V: Default> StateTable<V> {
             hand: 0,
             capacity: capacity.clamp(1, u32::MAX as usize),
             losses: TableLosses::default(),
+            hour: Hour::default(),
+            has_hour: false,
+            idle_hours: IDLE_HOURS,
+            search_delay: 0,
             site: SiteId::default(),
             cohort: 0,
             cohort_counts: vec![0; 1 << u8::BITS],
@@ -157,12 +206,23 @@ impl<V: Default> StateTable<V> {
         }
     }
 
+    /// Like [`Self::new`], for entries that stay valuable through a pause of days.
+    pub fn for_history(capacity: usize) -> Self {
+        Self { idle_hours: HISTORY_IDLE_HOURS, ..Self::new(capacity) }
+    }
+
+    #[inline]
+    fn use_slot(&mut self, position: usize) -> &mut V {
+        let slot = &mut self.slots[position];
+        slot.used = true;
+        slot.used_at = self.hour;
+        &mut slot.value
+    }
+
     /// Returns the state of `key`. Counts as use.
     pub fn get(&mut self, key: u64) -> Option<&mut V> {
         let &position = self.index.get(&(key ^ self.site.salt()))?;
-        let slot = &mut self.slots[position as usize];
-        slot.used = true;
-        Some(&mut slot.value)
+        Some(self.use_slot(position as usize))
     }
 
     /// Returns the state of `key`. Does not count as use.
@@ -181,9 +241,7 @@ impl<V: Default> StateTable<V> {
     #[inline]
     pub fn touch_at(&mut self, position: usize, owner: u64) -> &mut V {
         self.record_change(position, owner);
-        let slot = &mut self.slots[position];
-        slot.used = true;
-        &mut slot.value
+        self.use_slot(position)
     }
 
     /// Loads the entries of `keys` into the cache. The CPU overlaps the misses of such a loop,
@@ -295,14 +353,23 @@ impl<V: Default> StateTable<V> {
         evict: impl FnOnce(u64, V),
     ) -> usize {
         if let Some(&position) = self.index.get(&(key ^ self.site.salt())) {
-            self.slots[position as usize].used = true;
+            self.use_slot(position as usize);
             return position as usize;
         }
 
         let cohort = self.cohort;
         let site = self.site;
-        let new_slot =
-            |changed| Slot { key, used: true, changed, owner: 0, cohort, site, value: fresh() };
+        let used_at = self.hour;
+        let new_slot = |changed| Slot {
+            key,
+            used: true,
+            used_at,
+            changed,
+            owner: 0,
+            cohort,
+            site,
+            value: fresh(),
+        };
         let position = if self.slots.len() < self.capacity {
             self.slots.push(new_slot(false));
             self.slots.len() - 1
@@ -315,7 +382,7 @@ impl<V: Default> StateTable<V> {
             let old_key = old.key ^ old.site.salt();
             self.index.remove(&old_key);
             self.cohort_counts[usize::from(old.cohort)] -= 1;
-            self.losses.evicted += 1;
+            self.losses.evicted += u64::from(!self.is_idle(&old));
             // The first evictions include those of the entries that the last checkpoint has.
             if self.tracks_changes && self.evicted.len() < self.capacity {
                 self.evicted.push(EntryId { site: old.site, key: old.key, owner: old.owner });
@@ -333,20 +400,54 @@ impl<V: Default> StateTable<V> {
         position
     }
 
-    /// Advances the clock hand to the next slot that may be evicted and was unused since the hand
-    /// last passed it.
+    const fn is_idle(&self, slot: &Slot<V>) -> bool {
+        self.hour.since(slot.used_at) >= self.idle_hours
+    }
+
+    /// Returns the slot to evict, and advances the clock hand past it.
     fn victim(&mut self) -> usize {
         let has_majority =
             self.cohort_counts[usize::from(self.largest)] as usize > self.capacity / 2;
+        let majority = has_majority.then_some(self.largest);
+
+        let unused = self.next_unused(majority);
+        if self.is_idle(&self.slots[unused]) {
+            return unused;
+        }
+        self.next_idle(majority).unwrap_or(unused)
+    }
+
+    /// Advances the clock hand past the next slot that was unused since the hand last passed it.
+    fn next_unused(&mut self, cohort: Option<u8>) -> usize {
         loop {
             let position = self.hand;
             self.hand = (self.hand + 1) % self.slots.len();
             let slot = &mut self.slots[position];
-            let is_eligible = !has_majority || slot.cohort == self.largest;
+            let is_eligible = cohort.is_none_or(|cohort| slot.cohort == cohort);
             if is_eligible && !std::mem::take(&mut slot.used) {
                 return position;
             }
         }
+    }
+
+    /// Advances the clock hand past the next idle slot, if there is one. A flood leaves none, so a
+    /// search in vain is not repeated at once, which bounds its cost at four slots per eviction.
+    fn next_idle(&mut self, cohort: Option<u8>) -> Option<usize> {
+        if self.search_delay > 0 {
+            self.search_delay -= 1;
+            return None;
+        }
+
+        let is_victim = |position: &usize| {
+            let slot = &self.slots[*position];
+            cohort.is_none_or(|cohort| slot.cohort == cohort) && self.is_idle(slot)
+        };
+        let found = (self.hand..self.slots.len()).chain(0..self.hand).find(is_victim);
+        match found {
+            Some(position) => self.hand = (position + 1) % self.slots.len(),
+            None => self.search_delay = self.capacity / 4,
+        }
+        found
     }
 
     /// Returns the states of all sites, in no particular order. Does not count as use.
@@ -442,5 +543,33 @@ mod tests {
         }
         assert_eq!(table.get(1).copied(), Some(100));
         assert_eq!(table.take_losses().evicted, 99 + 1);
+    }
+
+    #[test]
+    fn idle_entries_make_room_without_a_loss() {
+        let mut table: StateTable<u32> = StateTable::new(100);
+        // The hours wrap around on the way.
+        for hour in 32_000..33_000_u64 {
+            table.set_hour(Hour(hour as i16));
+            *table.touch(0) += 1;
+            for key in 5 * hour..5 * (hour + 1) {
+                table.touch(key);
+            }
+        }
+        assert_eq!((table.peek(0).copied(), table.take_losses().evicted), (Some(1_000), 0));
+
+        for key in 1..=200 {
+            table.touch(key);
+        }
+        assert!(table.take_losses().evicted >= 100, "a flood drops entries that are in use");
+    }
+
+    #[test]
+    fn restored_entries_are_not_idle() {
+        let mut table: StateTable<u32> = StateTable::new(1);
+        table.touch(1);
+        table.set_hour(Hour(1_000));
+        table.touch(2);
+        assert_eq!(table.take_losses().evicted, 1);
     }
 }

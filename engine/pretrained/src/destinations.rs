@@ -136,6 +136,7 @@ impl Destinations {
         let queue = self.queues.entry(batch.site).or_default();
         for index in rows.clone() {
             let event = &batch.events[index as usize];
+            self.tables.set_time(event.time);
             match Sighting::of(event) {
                 None => {}
                 Some(Sighting::Lookup(lookup)) => {
@@ -177,6 +178,7 @@ impl Destinations {
         self.set_site(batch.site);
         let queue = self.queues.entry(batch.site).or_default();
         for event in &batch.events {
+            self.tables.set_time(event.time);
             match Sighting::of(event) {
                 None => {}
                 Some(Sighting::Lookup(lookup)) => {

@@ -20,7 +20,7 @@ use detection::processor::PlacedStart;
 use detection::summary::summarize;
 use domain::{DetectorKind, Event, EventBatch, FindingClass, MemoryBudget, Severity, SiteId};
 use features::state::{self, StateEntry, StateKind, append_changed, decode_entry};
-use features::table::{StateTable, Table as _};
+use features::table::{Hour, StateTable, Table as _};
 use std::f32::consts::LOG10_E;
 use tree::Tree;
 
@@ -65,6 +65,7 @@ impl ProcessTrees {
         let event = &batch.events[start.index as usize];
         let host = event.actor().id().0;
         self.thresholds.count_host(host, event.time);
+        self.trees.set_hour(Hour::of(event.time));
 
         let id = start.trace.activity.0;
         if let Some(merged) = start.merged.and_then(|from| self.trees.get(from.0)) {
@@ -127,7 +128,7 @@ impl ProcessTrees {
         self.thresholds.restore(entry)
     }
 
-    /// Returns the number of entries that full tables have dropped since the last call.
+    /// Returns the number of entries in use that full tables have dropped since the last call.
     pub fn take_evictions(&mut self) -> u64 {
         self.trees.take_losses().evicted + self.thresholds.take_evictions()
     }

@@ -8,7 +8,7 @@
 use domain::entropy::mix64;
 use domain::{DetectorKind, MemoryBudget, SiteId, Timestamp};
 use features::state::{self, Checkpointed, StateEntry, StateKind, append_changed, decode_entry};
-use features::table::{StateTable, Table as _};
+use features::table::{Hour, StateTable, Table as _};
 use serde::{Deserialize, Serialize};
 
 /// The hosts of all sites whose peak is known. A forgotten host counts twice on that day.
@@ -123,6 +123,7 @@ impl Thresholds {
     pub fn count_host(&mut self, host: u64, time: Timestamp) {
         let day = day(time);
         let key = self.key(host);
+        self.hosts.set_hour(Hour::of(time));
         if self.hosts.get(key).is_some_and(|peak| peak.day == Some(day)) {
             return;
         }

@@ -35,6 +35,7 @@ pub const MAX_GROUP_ENTRIES: usize = 65_536;
 /// Counts of correlation state discarded to stay within the limits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CorrelationLosses {
+    /// Groups that were evicted while their window was open.
     pub groups: u64,
     /// Oldest entries dropped from full groups, where that can change the result.
     pub entries: u64,
@@ -67,6 +68,8 @@ struct CorrelationGroup {
     timelines: Vec<Timeline>,
     /// Value of the update counter when the group was last used.
     touched: u64,
+    /// The event time at which its last entry leaves the window, in seconds.
+    open_until: i64,
 }
 
 /// Whether a group has several entries, and when it was last used. The lowest is evicted first.
@@ -105,6 +108,18 @@ pub fn group_entry_limit(correlation: &CompiledCorrelation) -> usize {
     }
 }
 
+/// Returns whether a correlation can miss a match if a group retains only `limit` entries.
+const fn needs_oldest_entries(correlation: &CompiledCorrelation, limit: usize) -> bool {
+    match correlation.correlation_type {
+        // The limit exceeds the threshold, unless it is the hard one.
+        CorrelationType::EventCount | CorrelationType::ValueCount => limit >= MAX_GROUP_ENTRIES,
+        // The latest match of each rule suffices, unless another rule must come in between.
+        CorrelationType::Temporal => false,
+        CorrelationType::TemporalOrdered => correlation.rule_refs.len() > 2,
+        _ => true,
+    }
+}
+
 impl CorrelationStates {
     pub fn groups(&self) -> usize {
         self.groups.len()
@@ -140,12 +155,14 @@ impl CorrelationStates {
     ) -> Option<FiredCorrelation> {
         // Clamp as rsigma does, so that adding a time span cannot overflow.
         let secs = secs.clamp(0, i64::MAX / 2);
-        self.evict_if_full();
+        self.evict_if_full(secs);
         self.updates += 1;
 
         let group_key = GroupKey::extract(event, &correlation.group_by, &[key]);
         let group = self.groups.entry((index, self.site, group_key.0.clone())).or_default();
         group.touched = self.updates;
+        let closes_at = secs.saturating_add_unsigned(correlation.timespan_secs);
+        group.open_until = group.open_until.max(closes_at);
 
         let before = group.entries();
         let timeline = group.timeline(correlation, secs, &mut self.losses.resets);
@@ -154,15 +171,33 @@ impl CorrelationStates {
         Some(FiredCorrelation { value: fired?, group: group_key.to_pairs(&correlation.group_by) })
     }
 
-    /// If a limit is reached, evicts half the groups of the largest correlations, so that a flood
-    /// against one rule does not affect the others. Single-entry groups, which are typical of
-    /// forged sources, go first, then the least recently used.
-    fn evict_if_full(&mut self) {
+    /// Makes room if a limit is reached. Open groups go only if too few have closed by `now`.
+    fn evict_if_full(&mut self, now: i64) {
         let by_entries = self.entries >= MAX_CORRELATION_ENTRIES;
         if self.groups.len() < MAX_CORRELATION_GROUPS && !by_entries {
             return;
         }
 
+        self.remove_closed(now);
+        let has_room = self.groups.len() <= MAX_CORRELATION_GROUPS / 4 * 3
+            && self.entries <= MAX_CORRELATION_ENTRIES / 4 * 3;
+        if !has_room {
+            self.evict_largest(by_entries, now);
+        }
+    }
+
+    /// Removes the groups whose windows have closed. Recently used ones stay, because `now` may be
+    /// a wrong date, or a backfill may be using them.
+    fn remove_closed(&mut self, now: i64) {
+        let recent = self.updates.saturating_sub(MAX_CORRELATION_GROUPS as u64 / 2);
+        self.groups.retain(|_, group| group.open_until >= now || group.touched > recent);
+        self.entries = self.groups.values().map(CorrelationGroup::entries).sum();
+    }
+
+    /// Evicts half the groups of the largest correlations, so that a flood against one rule does
+    /// not affect the others. Single-entry groups, which are typical of forged sources, go first,
+    /// then the least recently used.
+    fn evict_largest(&mut self, by_entries: bool, now: i64) {
         let mut by_correlation: BTreeMap<u16, CorrelationUsage> = BTreeMap::new();
         for ((index, ..), group) in &self.groups {
             let usage = by_correlation.entry(*index).or_default();
@@ -181,11 +216,10 @@ impl CorrelationStates {
             }
         }
 
-        let before = self.groups.len();
-        self.groups.retain(|(index, ..), group| {
-            median_ranks.get(index).is_none_or(|median| group.eviction_rank() > *median)
+        let evicted = self.groups.extract_if(.., |(index, ..), group| {
+            median_ranks.get(index).is_some_and(|median| group.eviction_rank() <= *median)
         });
-        self.losses.groups += (before - self.groups.len()) as u64;
+        self.losses.groups += evicted.filter(|(_, group)| group.open_until >= now).count() as u64;
         self.entries = self.groups.values().map(CorrelationGroup::entries).sum();
     }
 }
@@ -245,10 +279,7 @@ impl Timeline {
         push(&mut self.window, correlation, key, event, secs);
         let limit = group_entry_limit(correlation);
         let truncated = truncate_window(&mut self.window, limit);
-        // A count's limit exceeds its threshold, so dropping entries does not stop it from firing.
-        let is_count =
-            matches!(self.window, WindowState::EventCount { .. } | WindowState::ValueCount { .. });
-        if !is_count || limit >= MAX_GROUP_ENTRIES {
+        if needs_oldest_entries(correlation, limit) {
             *dropped += truncated;
         }
 

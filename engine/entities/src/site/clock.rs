@@ -16,6 +16,10 @@ pub(super) struct SiteClock {
     /// The events in a row that were far ahead, and far behind.
     ahead: u8,
     behind: u16,
+    /// The refused events whose jump may yet turn out to be a pause of the site's logs.
+    unconfirmed: u8,
+    /// The refused events that are known to be wrongly dated.
+    pub strays: u64,
 }
 
 impl SiteClock {
@@ -32,6 +36,7 @@ impl SiteClock {
 
         if step <= now {
             self.ahead = 0;
+            self.end_jump();
             return true;
         }
 
@@ -39,14 +44,26 @@ impl SiteClock {
         // future. A replay of old logs is limited only by the confirmations.
         let is_live = (wall - DAY..=wall + HOUR).contains(&now);
         self.ahead = if step > now + DAY { self.ahead.saturating_add(1) } else { 0 };
-        let is_in_future = is_live && step > wall + HOUR;
-        let is_unconfirmed_jump = (1..CONFIRMATIONS).contains(&self.ahead);
-        if is_in_future || is_unconfirmed_jump {
+        if is_live && step > wall + HOUR {
+            self.strays += 1;
+            return false;
+        }
+        if (1..CONFIRMATIONS).contains(&self.ahead) {
+            self.unconfirmed = self.unconfirmed.saturating_add(1);
             return false;
         }
 
+        self.end_jump();
         self.now = Some(step);
         true
+    }
+
+    /// Counts the refused events of a jump as strays, unless later ones have confirmed it.
+    fn end_jump(&mut self) {
+        let refused = std::mem::take(&mut self.unconfirmed);
+        if self.ahead < CONFIRMATIONS {
+            self.strays += u64::from(refused);
+        }
     }
 }
 
@@ -59,6 +76,7 @@ mod tests {
         let mut clock = SiteClock::default();
         let admitted = [0, 9_000, 1, 900, 900, 900, 900].map(|step| clock.admit(step, 99_999));
         assert_eq!(admitted, [true, false, true, false, false, false, true]);
+        assert_eq!(clock.strays, 1);
     }
 
     #[test]

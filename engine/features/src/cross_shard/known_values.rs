@@ -35,6 +35,10 @@ pub(super) const MAX_LISTS: usize = 32_768;
 /// A value stays new this long, and it takes this much history for anything to be new.
 const NEW_MINUTES: u32 = 60;
 
+/// A list that forgets a value this soon after its first use is too short. Older values make room
+/// in the ordinary course of things.
+const MIN_MEMORY_MINUTES: u32 = 24 * 60;
+
 /// After its first hour, a visit ends once nothing has been new for this long.
 const VISIT_PAUSE_MINUTES: u32 = 15;
 
@@ -86,19 +90,16 @@ impl KnownValues {
         self.first_uses[position..].rotate_left(1);
     }
 
-    /// Adds a value, and returns whether it displaced another.
+    /// Adds a value, and returns whether it displaced a recent one.
     fn insert(&mut self, hash: u32, first_use: FirstUse) -> bool {
-        let is_full = self.hashes.len() == MAX_VALUES;
-        if is_full {
-            self.evict();
-        }
+        let evicted = if self.hashes.len() == MAX_VALUES { self.evict() } else { None };
 
         self.hashes.reserve_exact(1);
         self.hashes.push(hash);
         self.first_uses.reserve_exact(1);
         self.first_uses.push(first_use);
         self.note_use(first_use);
-        is_full
+        evicted.is_some_and(|old| old.minute.abs_diff(first_use.minute) < MIN_MEMORY_MINUTES)
     }
 
     /// Counts an insertion, and extends the history of its attribute back to the time of `used`.
@@ -110,7 +111,7 @@ impl KnownValues {
 
     /// Forgets the oldest value of the attribute with the most values, so that no attribute
     /// displaces another.
-    fn evict(&mut self) {
+    fn evict(&mut self) -> Option<FirstUse> {
         let mut counts = [0_u16; Attribute::COUNT];
         for value in &self.first_uses {
             counts[usize::from(value.attribute)] += 1;
@@ -118,10 +119,9 @@ impl KnownValues {
 
         let largest = counts.iter().max();
         let is_of_largest = |value: &FirstUse| counts.get(usize::from(value.attribute)) == largest;
-        if let Some(oldest) = self.first_uses.iter().position(is_of_largest) {
-            self.hashes.remove(oldest);
-            self.first_uses.remove(oldest);
-        }
+        let oldest = self.first_uses.iter().position(is_of_largest)?;
+        self.hashes.remove(oldest);
+        Some(self.first_uses.remove(oldest))
     }
 
     /// Returns whether enough is known by `minute` for an unknown value to be news.
@@ -303,5 +303,16 @@ mod tests {
 
         let is_known = [0, 1, 4_999].map(|hash| restored.values.position(hash).is_some());
         assert_eq!(is_known, [true, false, true]);
+    }
+
+    #[test]
+    fn only_a_recent_value_is_lost() {
+        let losses = |minutes_apart: u32| {
+            let mut values = KnownValues::default();
+            let used = |minute| FirstUse { minute, attribute: 0, level: KNOWN };
+            (0..400).filter(|hash| values.insert(*hash, used(hash * minutes_apart))).count()
+        };
+
+        assert_eq!([losses(1), losses(60)], [400 - MAX_VALUES, 0]);
     }
 }

@@ -106,6 +106,7 @@ impl CrossShardState {
         let window = &mut WindowValues::default();
 
         for event in &batch.events {
+            self.select_hour(event);
             let owner = group_bit(event.entity_id());
             let mut is_failed_logon = false;
             match &event.body {

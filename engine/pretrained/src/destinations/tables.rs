@@ -10,7 +10,7 @@ use super::traits::{Trait, Traits};
 use crate::threshold::MAX_SITES;
 use domain::{Event, MemoryBudget, SiteId, Timestamp};
 use features::state::{Error, StateEntry, StateKind, append_changed, decode_entry};
-use features::table::{StateTable, Table};
+use features::table::{Hour, StateTable, Table};
 
 /// The capacities of the tables, which together take about 30 MB.
 const MAX_ADDRESSES: usize = 131_072;
@@ -53,6 +53,13 @@ impl Tables {
         self.clients.set_site(site);
         self.sites.set_site(site);
         self.objects.set_site(site);
+    }
+
+    pub fn set_time(&mut self, time: Timestamp) {
+        let hour = Hour::of(time);
+        self.addresses.set_hour(hour);
+        self.contacts.set_hour(hour);
+        self.clients.set_hour(hour);
     }
 
     pub fn site(&self) -> SiteTraits {

@@ -342,3 +342,14 @@ fn single_event_flood_does_not_evict_active_attack() {
     assert!(correlator.counts().evicted_groups > 0);
     assert!(fires(&set, &mut correlator, 6, 0));
 }
+
+#[test]
+fn closed_windows_make_room_without_a_loss() {
+    let set = five_a_minute();
+    let mut correlator = Correlator::new(&set);
+
+    assert!(!(0..70_000).any(|src| fires(&set, &mut correlator, i64::from(src) * 30, src)));
+
+    let counts = correlator.counts();
+    assert!(counts.groups < 65_536 && counts.evicted_groups == 0, "{counts:?}");
+}
