@@ -470,6 +470,11 @@ impl Directory {
         entry.cell.clone().filter(|_| is_up)
     }
 
+    /// Returns a snapshot of the actor at `path`.
+    pub fn listing(&self, path: &str) -> Option<ActorListing> {
+        self.lock().get(path).map(|entry| entry.listing(path))
+    }
+
     /// Lists all actors in pre-order, with siblings in declaration order.
     pub fn list(&self) -> Vec<ActorListing> {
         let entries = self.lock();

@@ -12,6 +12,7 @@
 mod checkpoints;
 mod clock;
 mod heartbeat;
+mod hung;
 pub mod limits;
 mod load;
 mod ownership;
@@ -307,6 +308,7 @@ impl Coordinator {
         let mut failed = if settled { self.agreement.failed(now) } else { BTreeSet::new() };
         // Members that no longer apply the log cannot hold leases, so they fail without a vote.
         failed.extend(self.progress.stalled.iter().map(|id| Subject::Node(*id)));
+        failed.extend(self.failed_by_hanging().into_iter().map(Subject::Node));
         failed
     }
 

@@ -27,6 +27,19 @@ tests:
               summary: 'eu-1 is not serving'
   - interval: 1m
     input_series:
+      - { series: 'watchfire_site_stalled{instance="eu-1", site="eu"}', values: '1x10' }
+      - { series: 'watchfire_site_stalled{instance="us-1", site="eu"}', values: '0x10' }
+      - { series: 'watchfire_site_stalled{instance="us-1", site="us"}', values: '0x10' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: WatchfireSiteStalled
+        exp_alerts:
+          - exp_labels: { severity: critical, site: eu }
+            exp_annotations:
+              summary: 'The events of site eu wait, and get no verdicts'
+              description: '`watchfire cluster status` names the node and the actor.'
+  - interval: 1m
+    input_series:
       - { series: 'watchfire_durable{instance="eu-1"}', values: '0x10' }
     alert_rule_test:
       - eval_time: 5m

@@ -41,6 +41,14 @@ groups:
         annotations:
           summary: "{{ $value }} workloads have no owner, so their events are not analyzed"
 
+      - alert: WatchfireSiteStalled
+        expr: max by (site) (watchfire_site_stalled) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The events of site {{ $labels.site }} wait, and get no verdicts"
+          description: "`watchfire cluster status` names the node and the actor."
+
       - alert: WatchfireNoEvents
         expr: sum(rate(watchfire_events_total[15m])) == 0 and sum(rate(watchfire_events_total[1d])) > 0
         for: 15m

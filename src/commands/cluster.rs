@@ -5,20 +5,19 @@
 
 use crate::exit;
 use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json, yes_no};
-use actor_admin::message::HealthView;
-use admin::{CommitOutcome, MemberStatus, MembershipChange, NodeResults};
+use admin::{CommitOutcome, MembershipChange, NodeResults};
 use anyhow::Result;
 use bootstrap::NodeStatus;
 use clap::{Args, Subcommand};
-use formatting::plural;
 use serde_json::json;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::process::ExitCode;
 
 mod bar;
 mod log_level;
 mod ml;
 mod networks;
+mod status;
 mod wait;
 
 const AFTER_HELP: &str = "\
@@ -35,7 +34,8 @@ Exit codes: 0 done, 1 failed, or a node is unreachable or unhealthy.";
 #[command(after_help = AFTER_HELP)]
 pub enum ClusterCommand {
     /// Show each member's health: serving, durability, role, log position, release and warnings
-    Status(ClusterArgs),
+    #[command(after_help = status::AFTER_HELP)]
+    Status(status::StatusArgs),
     /// Wait until the nodes agree on the control log, findings and incidents, and are idle
     #[command(after_help = wait::AFTER_HELP)]
     Wait(wait::WaitArgs),
@@ -119,7 +119,7 @@ pub struct MemberArgs {
 
 pub async fn run(command: &ClusterCommand) -> Result<ExitCode> {
     match command {
-        ClusterCommand::Status(common) => return status(common).await,
+        ClusterCommand::Status(args) => return status::run(args).await,
         ClusterCommand::Wait(args) => return wait::run(args).await,
         ClusterCommand::Flag(args) => return flag(args).await,
         ClusterCommand::Members(common) => members(common).await?,
@@ -136,53 +136,6 @@ pub async fn run(command: &ClusterCommand) -> Result<ExitCode> {
         ClusterCommand::Snapshot(args) => snapshot(args).await?,
     }
     Ok(ExitCode::SUCCESS)
-}
-
-/// Prints each member's health. A healthy member is serving, which means that it applies the
-/// control log, and durable, which means that it is in contact with a quorum.
-async fn status(common: &ClusterArgs) -> Result<ExitCode> {
-    let cluster = common.open()?;
-    let (statuses, health, uncopied) =
-        tokio::join!(cluster.member_statuses(), cluster.health(), cluster.records_without_copy());
-    let uncopied = |name: &String| uncopied.as_ref().ok()?.get(name)?.as_ref().ok().copied();
-    let statuses = statuses?;
-    let health = health.unwrap_or_default();
-    let reachable = |(name, view): (String, Result<HealthView, _>)| Some((name, view.ok()?));
-    let health: BTreeMap<String, HealthView> = health.into_iter().filter_map(reachable).collect();
-
-    let is_healthy = |member: &MemberStatus| member.status.serving && member.status.durable;
-    let all_healthy = statuses.values().all(|result| result.as_ref().is_ok_and(is_healthy));
-
-    if common.output == Output::Json {
-        let value = |(name, result): (&String, &Result<MemberStatus, _>)| {
-            let mut value = match result {
-                Ok(status) => json!(status),
-                Err(error) => json!({ "name": name, "unreachable": format!("{error}") }),
-            };
-            let view = health.get(name);
-            let remaining = view.and_then(|view| view.certificate_secs);
-            value["certificate_days_left"] = json!(remaining.map(days));
-            value["archive_records_without_copy"] = json!(uncopied(name));
-            value["warnings"] = json!(view.map(|view| &view.warnings));
-            (name.clone(), value)
-        };
-        print_json(&statuses.iter().map(value).collect())?;
-    } else {
-        let releases = release_table(&statuses);
-        let node_status = |(name, result): (String, Result<MemberStatus, _>)| {
-            (name, result.map(|member| member.status))
-        };
-        let statuses: NodeResults<NodeStatus> = statuses.into_iter().map(node_status).collect();
-
-        print(&statuses);
-        println!("\n{releases}");
-        println!("\n{:12} archived records without a second copy", "node");
-        for name in statuses.keys() {
-            println!("{name:12} {}", uncopied(name).map_or("-".into(), formatting::number));
-        }
-        print_health(statuses.keys(), &health);
-    }
-    Ok(exit::success_if(all_healthy))
 }
 
 pub fn print(statuses: &NodeResults<NodeStatus>) {
@@ -217,51 +170,6 @@ pub fn print(statuses: &NodeResults<NodeStatus>) {
     let applied: BTreeSet<u64> = digests.iter().map(|(applied, _)| *applied).collect();
     if digests.len() > applied.len() {
         println!("THE CONTROL LOG DIFFERS between nodes at the same index: please report this");
-    }
-}
-
-/// Returns a table of the members' releases, with advice for those that need an upgrade.
-fn release_table(statuses: &NodeResults<MemberStatus>) -> String {
-    let newest = statuses.values().flatten().filter_map(|member| member.feature_level).max();
-    let mut lines = vec![format!("{:12} {:8} feature level", "node", "release")];
-    for member in statuses.values().flatten() {
-        let name = &member.status.name;
-        let release = member.release.as_deref().unwrap_or("-");
-        let level = member.feature_level.map_or("-".into(), |level| level.to_string());
-        let is_older = member.feature_level.is_some() && member.feature_level < newest;
-        let advice = match (member.status.serving, is_older) {
-            (true, false) => "",
-            (true, true) => "  upgrade required for newer features",
-            (false, true) => "  not applying the control log: upgrade this node",
-            (false, false) => {
-                "  not applying the control log: check its link to the leader, and its log"
-            }
-        };
-        lines.push(format!("{name:12} {release:8} {level}{advice}"));
-    }
-    lines.join("\n")
-}
-
-const fn days(seconds: u64) -> u64 {
-    seconds / (24 * 3_600)
-}
-
-fn print_health<'a>(
-    names: impl Iterator<Item = &'a String>,
-    health: &BTreeMap<String, HealthView>,
-) {
-    println!("\n{:12} {:>11}  warnings", "node", "certificate");
-    for name in names {
-        let view = health.get(name);
-        let remaining = view.and_then(|view| view.certificate_secs);
-        let remaining = remaining
-            .map_or_else(|| "-".into(), |remaining| plural(days(remaining), "day", "days"));
-        // Further warnings go on their own lines, indented past the first two columns.
-        let warnings = view.map_or("-".into(), |view| match &view.warnings[..] {
-            [] => "none".into(),
-            some => some.join(&format!("\n{:26}", "")),
-        });
-        println!("{name:12} {remaining:>11}  {warnings}");
     }
 }
 

@@ -6,8 +6,8 @@
 use crate::commands::rules::RuleStore;
 use anyhow::{Result, anyhow};
 use bootstrap::{
-    FatalHandler, Member, NoInstrumentation, RunningNode, StartMode, StartOptions,
-    prepare_pipeline, reload_credentials, start,
+    FatalHandler, Member, RunningNode, StartMode, StartOptions, prepare_pipeline,
+    reload_credentials, start,
 };
 use clap::Args;
 #[cfg(feature = "simulate")]
@@ -113,7 +113,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
         vault,
         mode: start_mode(arguments),
         fatal: FatalHandler::new(exit_after_disk_failure),
-        instrumentation: Arc::new(NoInstrumentation),
+        instrumentation: bootstrap::process_instrumentation(),
     };
     let running = start(&Platform::current(), &config, options).await?;
     #[cfg(feature = "simulate")]

@@ -61,8 +61,8 @@ pub fn draw(frame: &mut Frame<'_>, app: &mut App) {
     frame.render_widget(Line::from(status(app, footer.width)).dim(), footer);
 }
 
-/// Renders the page tabs, and whether any node applies the control log (serving) and is in contact
-/// with a quorum (durable).
+/// Renders the page tabs, whether any node applies the control log (serving) and is in contact with
+/// a quorum (durable), and whether events wait without verdicts.
 fn tabs(app: &App) -> Line<'_> {
     let mut spans = Vec::new();
     for (number, name) in PAGES.iter().enumerate() {
@@ -76,6 +76,9 @@ fn tabs(app: &App) -> Line<'_> {
     for (name, on) in [("serving", serving), ("durable", durable)] {
         let (not, level) = if on { ("", Urgency::Normal) } else { ("NOT ", Urgency::Critical) };
         spans.push(Span::styled(format!(" {not}{name}"), Style::new().fg(colour(level))));
+    }
+    if app.snapshot.nodes.iter().any(|node| node.is_stalled) {
+        spans.push(Span::styled(" STALLED", Style::new().fg(colour(Urgency::Critical))));
     }
     Line::from(spans)
 }

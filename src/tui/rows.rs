@@ -253,7 +253,8 @@ fn node_row(node: &NodeSummary) -> Row {
     let serving = yes_no(node.serving);
     let durable = yes_no(node.durable);
     let problems = node.problems.join("; ");
-    let urgency = if node.serving && node.durable { Urgency::Normal } else { Urgency::Critical };
+    let is_healthy = node.serving && node.durable && !node.is_stalled;
+    let urgency = if is_healthy { Urgency::Normal } else { Urgency::Critical };
     let name = &node.name;
     let region = &node.region;
     let text = format!("{name:14} {region:8} {role:10} {serving:9} {durable:8} {problems}");

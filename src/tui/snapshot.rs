@@ -8,6 +8,7 @@ use bootstrap::NodeStatus;
 use domain::{FindingId, Incident, Text, Timestamp};
 use formatting::time;
 use incidents::{IncidentList, TriageStatus};
+use node_health::stalls::Stall;
 use response_service::message::RunState;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -72,6 +73,9 @@ pub struct NodeSummary {
     pub serving: bool,
     /// Whether the node is in contact with a quorum.
     pub durable: bool,
+    /// Whether a site's events wait on the node without verdicts.
+    #[serde(default)]
+    pub is_stalled: bool,
     /// The index of the last control log entry that the node has applied.
     pub applied: u64,
     /// Health warnings, or the reason that the node is unreachable.
@@ -138,7 +142,7 @@ impl Snapshot {
     ) -> Self {
         let (nodes, health, regions, actors, bundles, audit, incidents, approvals) = tokio::join!(
             cluster.statuses(),
-            cluster.health(),
+            async { tokio::join!(cluster.health(), cluster.stalls()) },
             regions(cluster),
             cluster.actors(None, ActorDetail::Status),
             cluster.rollouts(),
@@ -149,9 +153,11 @@ impl Snapshot {
         );
 
         let mut missing = Vec::new();
+        let (health, stalls) = health;
         let health = health.unwrap_or_default();
-        let nodes = nodes
-            .map(|all| all.into_iter().map(|(name, status)| node(name, status, &health)).collect());
+        let stalls = stalls.unwrap_or_default();
+        let summarize = |(name, status)| node(name, status, &health, &stalls);
+        let nodes = nodes.map(|all| all.into_iter().map(summarize).collect());
         *known = incidents.as_ref().ok().cloned();
         let list = unwrap_or_record("incidents", incidents, &mut missing);
         let triage = list.open().map(|incident| {
@@ -195,7 +201,9 @@ fn node(
     name: String,
     result: Result<NodeStatus, Error>,
     health: &NodeResults<HealthView>,
+    stalls: &NodeResults<Option<Vec<Stall>>>,
 ) -> NodeSummary {
+    let stalls = stalls.get(&name).and_then(|stalls| stalls.as_ref().ok()?.as_ref());
     let node_health = health.get(&name).and_then(|health| health.as_ref().ok());
     match result {
         Ok(status) => NodeSummary {
@@ -205,6 +213,7 @@ fn node(
             role: status.role.into(),
             serving: status.serving,
             durable: status.durable,
+            is_stalled: stalls.is_some_and(|stalls| stalls.iter().any(Stall::has_waiting_sites)),
             applied: status.applied,
             problems: node_health.map_or_else(Vec::new, |health| health.warnings.clone()),
         },

@@ -89,6 +89,7 @@ mod simulation;
 mod sites;
 mod sorting;
 mod source_status;
+mod stalls;
 mod storage_faults;
 mod stories;
 mod streams;

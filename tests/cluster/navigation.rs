@@ -72,13 +72,15 @@ fn reasons_for_a_severity_are_on_the_incident_page() {
 fn logs_of_unknown_programs_are_no_problem_on_overview() {
     let cluster = Cluster::start_in(Layout::one_region(1), |_| {});
     let admin = Session::admin(&cluster);
-    let entry = json!({
-        "__REALTIME_TIMESTAMP": "1797915600000000",
-        "_HOSTNAME": "web1",
-        "SYSLOG_IDENTIFIER": "billing",
-        "MESSAGE": "sent 3 invoices",
-    });
-    cluster.post_log(0, &entry);
+    let entry = |count: u32| {
+        json!({
+            "__REALTIME_TIMESTAMP": "1797915600000000",
+            "_HOSTNAME": "web1",
+            "SYSLOG_IDENTIFIER": "billing",
+            "MESSAGE": format!("sent {count} invoices"),
+        })
+    };
+    cluster.post_log(0, &(0..40).map(entry).collect());
     assert_eq!(cluster.request(0, "POST /api/v1/logs", &json!("malformed")).0, 422);
     cluster.settle();
     assert!(cluster.run("cluster status").contains("billing"));

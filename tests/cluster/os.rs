@@ -1,6 +1,7 @@
 //! A simulated operating system with the interface of `std`, so that one set of fixtures serves
 //! both real and simulated clusters. A test enters the simulation when it first uses any of it.
 
+pub mod hangs;
 mod net;
 mod process;
 pub mod thread;

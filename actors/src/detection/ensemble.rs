@@ -11,7 +11,7 @@ use super::messages::{DecidedPart, DetectorMessage, EnsembleMessage, FeaturizedP
 use super::provider::ValueProvider;
 use crate::mailbox::{Envelope, Inbox};
 use crate::observe::Observed;
-use crate::ports::Clock;
+use crate::ports::{Buggify, Clock};
 use detection::ensemble::{DetectorResults, Ensemble};
 use domain::DetectorKind;
 use domain::verdict::Absence;
@@ -28,6 +28,9 @@ use std::time::Duration;
 
 /// The interval between status updates, which only operators read.
 pub const PUBLISH_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The fault point at which the actor hangs in the middle of a batch, for as long as it fires.
+pub const HANG_FAULT_POINT: &str = "ensemble.hang";
 
 /// The margin by which a deadline check follows the deadline: one tick of the timer's resolution.
 const DEADLINE_MARGIN: Duration = Duration::from_millis(1);
@@ -63,6 +66,7 @@ pub struct EnsembleActor {
     /// The recipient of the verdicts.
     pub findings: Inbox<FindingsMessage>,
     pub clock: Arc<dyn Clock>,
+    pub buggify: Arc<dyn Buggify>,
     pub observed: Observed<EnsembleStatus>,
 }
 
@@ -229,6 +233,10 @@ impl Actor for EnsembleActor {
         let (message, _guard) = envelope.open();
         let input = match message {
             EnsembleMessage::Decide(part) => {
+                while self.buggify.fires(HANG_FAULT_POINT) {
+                    tokio::time::sleep(PUBLISH_INTERVAL).await;
+                }
+
                 let ticket = part.features.batch.sequence;
                 let disabled = self.disabled.current();
                 let mut voters = required_detectors(&part);

@@ -203,6 +203,12 @@ impl ModelHost {
         state.due.is_some() || state.finished.is_some()
     }
 
+    /// Returns whether an announced bundle is still being trained.
+    pub fn is_training(&self) -> bool {
+        let state = self.state.borrow();
+        state.due.is_some() && state.finished.is_none()
+    }
+
     /// Announces that a bundle is in training and will be used from batch `due` on.
     pub fn announce(&self, due: u64) {
         self.state.send_modify(|state| state.due = Some(due));

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// placed by a [`LoadReport`](super::LoadReport) instead.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeLoad {
+    /// Zero while the node's analysis hangs, and for a while after that.
     pub capacity: u64,
     /// The load of each workload that the node owns.
     pub demand: BTreeMap<u32, u64>,

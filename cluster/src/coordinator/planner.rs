@@ -179,6 +179,7 @@ impl Coordinator {
             ClusterConditions { failed: self.failed(now), ..ClusterConditions::default() };
         directives::apply(directives, &mut conditions);
         conditions.draining.extend(self.leaving.iter().map(|id| Subject::Node(*id)));
+        conditions.suspect = self.hung_members();
 
         let members = log.nodes().members();
         let recovered =

@@ -209,6 +209,10 @@ impl Inner {
         self.coordination.notify(CoordinatorMessage::OwnLoad(load));
     }
 
+    pub(super) fn report_hung(&self, is_hung: bool) {
+        self.coordination.notify(CoordinatorMessage::Hung(is_hung));
+    }
+
     pub(super) fn on_load_report(&self, caller: &Caller, report: LoadReport) -> ControlResponse {
         if let Some(from) = self.member_id(caller).filter(|from| *from != self.me.id) {
             self.coordination.notify(CoordinatorMessage::PeerLoad { from, report });

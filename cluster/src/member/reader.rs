@@ -97,6 +97,14 @@ impl ControlLogReader {
         }
     }
 
+    /// Says whether this node's analysis hangs, in which case the leader moves its workloads. A
+    /// report may be lost, so repeat it.
+    pub fn report_hung(&self, is_hung: bool) {
+        if let Some(inner) = self.0.upgrade() {
+            inner.report_hung(is_hung);
+        }
+    }
+
     /// Like [`Self::placement_status`], but through the coordinator's mailbox.
     /// It serves an operator who asks that actor for its state.
     pub async fn query_coordinator(&self) -> Option<coordinator::PlacementStatus> {

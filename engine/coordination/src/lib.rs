@@ -39,6 +39,7 @@ pub mod roles;
 pub mod rollout;
 pub mod site_placement;
 pub mod spread;
+pub mod stall;
 
 pub use control_log::features;
 

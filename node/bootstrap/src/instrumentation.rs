@@ -5,7 +5,8 @@ use actors::ports::{Buggify, NoFaults};
 use cluster::member::MemberDeps;
 use cluster::topology::ClusterView;
 use domain::SourceNames;
-use std::sync::Arc;
+use platform::process::ProcessLocal;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 /// Hooks into the default tenant. They add observers and change timings, and replace no part.
@@ -38,3 +39,13 @@ pub trait Instrumentation: Send + Sync {
 pub struct NoInstrumentation;
 
 impl Instrumentation for NoInstrumentation {}
+
+/// The hooks for all tenants of a node that a test starts through the command line.
+pub static PROCESS_INSTRUMENTATION: ProcessLocal<OnceLock<Arc<dyn Instrumentation>>> =
+    ProcessLocal::new(OnceLock::new);
+
+/// Returns [`PROCESS_INSTRUMENTATION`], which production leaves unset.
+pub fn process_instrumentation() -> Arc<dyn Instrumentation> {
+    let installed = PROCESS_INSTRUMENTATION.get();
+    Arc::clone(installed.get_or_init(|| Arc::new(NoInstrumentation)))
+}

@@ -51,7 +51,9 @@ use std::time::Duration;
 use store::Store;
 use web_console::Console;
 
-pub use instrumentation::{Instrumentation, NoInstrumentation};
+pub use instrumentation::{
+    Instrumentation, NoInstrumentation, PROCESS_INSTRUMENTATION, process_instrumentation,
+};
 pub use pipeline::{PipelineFuture, prepare_pipeline};
 pub use tenants::{TenantHost, TenantRules};
 
@@ -372,7 +374,7 @@ impl Subsystems {
             rollout,
             actor_admin: Arc::default(),
             tenants: None,
-            instrumentation: Arc::new(NoInstrumentation),
+            instrumentation: process_instrumentation(),
             incidents: OnceLock::new(),
             vault,
             registry,

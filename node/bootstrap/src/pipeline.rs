@@ -9,6 +9,7 @@
 
 mod planning;
 mod protection;
+mod stalls;
 
 use self::planning::PlanningServices;
 use self::protection::ProtectionServices;
@@ -267,7 +268,7 @@ fn prepare_data_path(
     let store = Arc::clone(&running.events);
 
     let feedback = Arc::new(feedback_service(running, &store, &view, &pipeline));
-    let health = Arc::new(health(config, running, source_monitor(config, running, notifier)));
+    let health = Arc::new(health(config, running, notifier));
     let logs = group("logs", log_follower(config, running).services());
     let own = [Arc::clone(&feedback).service(), health.service(), logs, incidents.service()];
     let (consensus, services) = services(running, own);
@@ -473,11 +474,9 @@ fn source_monitor(
 }
 
 /// Registers the node's core subsystems with the monitor, and returns the health checker.
-fn health(
-    config: &NodeConfig,
-    running: &RunningNode,
-    sources: Arc<SourceMonitor>,
-) -> HealthChecker {
+fn health(config: &NodeConfig, running: &RunningNode, notifier: &Arc<Notifier>) -> HealthChecker {
+    let stalls = stalls::monitor(running, notifier);
+    let sources = source_monitor(config, running, notifier);
     running.monitor.register_weak(running.member.replication());
     running.monitor.register_weak(&running.events);
     running.monitor.register(Arc::new(running.member.reader()));
@@ -498,6 +497,7 @@ fn health(
         transport: Arc::clone(&running.transport),
         replication: Arc::clone(running.member.replication()),
         sources,
+        stalls,
         renewal: CertificateRenewer { tls: config.tls.clone(), data_dir: config.data.clone() },
         memory_budget_mib: config.memory_mb,
         renewal_error: Mutex::default(),

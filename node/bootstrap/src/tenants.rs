@@ -20,7 +20,7 @@ use host::{clock, files};
 use ingest::gateway::Gateway;
 use node_config::NodeConfig;
 use node_config::adapters::cluster_files::NodeIdentity;
-use observability::{Monitor, Reporter, gauge};
+use observability::{Monitor, Reporter, Stall, gauge};
 use platform::task::JoinHandle;
 use platform::task::spawn_blocking;
 use serde::Serialize;
@@ -294,6 +294,16 @@ impl Reporter for TenantHost {
             ([("tenant", tenant.as_str())], monitor.warnings().len() as f64)
         });
         out.add(gauge("tenant_warnings", "Active health warnings, by tenant."), warnings);
+    }
+
+    fn stalls(&self) -> Vec<Stall> {
+        let monitors = lock(&self.monitors).clone();
+        let mut all = Vec::new();
+        for (tenant, monitor) in monitors {
+            let named = |stall| Stall { tenant: Some(tenant.to_string()), ..stall };
+            all.extend(monitor.stalls().into_iter().map(named));
+        }
+        all
     }
 
     /// Reports the tenants that have yet to start or stop, for which `cluster wait` waits.

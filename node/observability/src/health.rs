@@ -1,5 +1,6 @@
 //! The detailed health of a node, as its subsystems report it.
 
+use crate::Stall;
 use crate::calls::{CallStats, RecentCalls};
 use flow_control::breaker::BreakerState;
 use flow_control::tree::LifecycleStatus;
@@ -16,6 +17,8 @@ pub struct HealthDetails {
     pub circuit_breakers: Vec<BreakerHealth>,
     /// The systems that this node depends on.
     pub dependencies: Vec<Dependency>,
+    /// The input that waits on this node without verdicts.
+    pub stalls: Vec<Stall>,
     /// The actors that are not up.
     pub impaired_actors: Vec<ImpairedActor>,
     /// The ongoing changes in the quality of the data that this node receives.
@@ -35,7 +38,8 @@ impl HealthDetails {
         let is_impaired = |model: &ModelHealth| {
             !matches!(model.status, ModelStatus::Available | ModelStatus::Untrained)
         };
-        !self.impaired_actors.is_empty()
+        !self.stalls.is_empty()
+            || !self.impaired_actors.is_empty()
             || self.models.iter().any(is_impaired)
             || self
                 .dependencies

@@ -20,6 +20,7 @@ mod findings;
 pub mod health;
 pub mod logging;
 mod metrics;
+mod stall;
 
 use actors::losses::{Loss, Losses};
 pub use backlog::Backlog;
@@ -30,6 +31,7 @@ use domain::lock;
 pub use findings::FindingTraces;
 use health::{DependencyKind, HealthDetails};
 pub use metrics::{Family, Metrics, counter, gauge};
+pub use stall::{Stall, StallCause};
 use std::sync::{Arc, Mutex, Weak};
 use store::Store;
 
@@ -46,6 +48,11 @@ pub trait Reporter: Send + Sync {
     fn metrics(&self, _out: &mut Metrics) {}
 
     fn health(&self, _out: &mut HealthDetails) {}
+
+    /// Returns the input that waits without results. It is called about once a second.
+    fn stalls(&self) -> Vec<Stall> {
+        Vec::new()
+    }
 
     /// Adds the work that `cluster wait` must wait for.
     fn backlog(&self, _out: &mut Backlog) {}
@@ -99,6 +106,11 @@ impl Monitor {
         health
     }
 
+    pub fn stalls(&self) -> Vec<Stall> {
+        let reporters = lock(&self.reporters).clone();
+        reporters.iter().flat_map(|reporter| reporter.stalls()).collect()
+    }
+
     pub fn backlog(&self) -> Backlog {
         let reporters = lock(&self.reporters).clone();
         let mut backlog = Backlog::default();
@@ -143,6 +155,10 @@ impl<T: Reporter> Reporter for Weak<T> {
         if let Some(reporter) = self.upgrade() {
             reporter.health(out);
         }
+    }
+
+    fn stalls(&self) -> Vec<Stall> {
+        self.upgrade().map(|reporter| reporter.stalls()).unwrap_or_default()
     }
 
     fn backlog(&self, out: &mut Backlog) {

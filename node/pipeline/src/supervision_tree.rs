@@ -592,6 +592,7 @@ fn ensemble_child(
             disabled: Arc::clone(&deps.disabled_models),
             findings: findings.clone(),
             clock: Arc::clone(&deps.clock),
+            buggify: Arc::clone(&deps.buggify),
             observed,
         };
         (actor, inbox.clone())

@@ -1,5 +1,6 @@
 //! Runs the program's commands as simulated processes.
 
+use super::hangs;
 use simulations::simulator::sandbox::{self, Program, Signal};
 use simulations::simulator::{Environment, Exit, Sink};
 use std::collections::BTreeMap;
@@ -103,11 +104,17 @@ impl Command {
 
     pub fn spawn(&mut self) -> io::Result<Child> {
         let mut arguments = self.arguments.clone();
+        let mut hang_file = None;
         // Vaults are found by the path of their data, which must therefore differ between tests.
         if let Some(option) = arguments.iter().position(|argument| argument == "--config") {
             arguments[option + 1] = self.dir.join(&arguments[option + 1]).into();
+            hang_file = Some(Path::new(&arguments[option + 1]).with_extension("hang"));
         }
+        let hang_file = hang_file.filter(|_| self.variables.contains_key(hangs::VARIABLE));
         let main = Box::new(|| {
+            if let Some(path) = hang_file {
+                hangs::install(path);
+            }
             let code = watchfire::execute(arguments);
             (0..=u8::MAX).find(|number| ExitCode::from(*number) == code).unwrap()
         });

@@ -45,6 +45,8 @@ pub enum CoordinatorMessage {
     Rejected,
     /// This node's latest measurements, which the coordinator passes on to all peers.
     OwnLoad(MeasuredLoad),
+    /// Whether this node's analysis hangs, so that others must take its workloads.
+    Hung(bool),
     PeerLoad {
         from: u64,
         report: LoadReport,
@@ -170,6 +172,7 @@ impl RegionCoordinator {
             }
             CoordinatorMessage::Rejected => lock(&state.coordinator).on_rejected(now),
             CoordinatorMessage::OwnLoad(load) => self.broadcast_load(&inner, load),
+            CoordinatorMessage::Hung(is_hung) => lock(&state.coordinator).set_hung(is_hung),
             CoordinatorMessage::PeerLoad { from, report } => {
                 lock(&state.coordinator).on_load_report(from, report);
             }

@@ -105,6 +105,7 @@ pub enum Feature {
     QuotedCommands,
     SourceUrls,
     RemovalRevokesKeys,
+    StallEvents,
 }
 
 impl Feature {
@@ -164,8 +165,10 @@ impl Feature {
             | Self::LocksEndSessions
             | Self::ReminderEvents
             | Self::Subscriptions => 5,
-            Self::QuotedCommands | Self::SourceUrls => 6,
-            Self::RemovalRevokesKeys => 6,
+            Self::QuotedCommands
+            | Self::SourceUrls
+            | Self::RemovalRevokesKeys
+            | Self::StallEvents => 6,
         })
     }
 
@@ -236,6 +239,7 @@ impl fmt::Display for Feature {
             Self::QuotedCommands => "channels that quote commands",
             Self::SourceUrls => "secret URLs of rules and packs",
             Self::RemovalRevokesKeys => "revoking the keys of removed users",
+            Self::StallEvents => "webhooks that subscribe to stalled analysis",
             Self::ManyUsers => "more than 256 users",
         })
     }

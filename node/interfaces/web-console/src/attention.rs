@@ -5,7 +5,7 @@
 //! contained and closed.
 
 use super::actors::NodeActor;
-use super::cluster_cache::{Cached, PendingApprovals};
+use super::cluster_cache::{Cached, NodeStall, PendingApprovals};
 use super::cluster_size::ClusterSize;
 use super::incident::{overdue_mark, status_label};
 use super::widgets::{
@@ -21,6 +21,7 @@ use incidents::targets::ResponseTargets;
 use incidents::{IncidentList, IncidentRecord};
 use maud::{Html, html};
 use node_health::checker::WarningKind;
+use node_health::stalls::StallCause;
 use response_service::message::RunDetail;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -252,10 +253,12 @@ pub fn system_problems(
     survey: &Cached<ClusterSurvey>,
     actors: &Cached<Vec<NodeActors>>,
     health: &Cached<NodeResults<HealthView>>,
+    stalls: &[NodeStall],
     size: ClusterSize,
     now: Timestamp,
 ) -> Vec<SystemProblem> {
-    let mut problems = Vec::new();
+    let stalls = stalls.iter().enumerate();
+    let mut problems: Vec<_> = stalls.map(|(index, own)| stall_problem(index, own, now)).collect();
     if let Some(survey) = &survey.value {
         let regions = survey.regions.regions.iter();
         problems.extend(regions.filter_map(|(name, own)| region_problem(name, own, size, now)));
@@ -269,6 +272,25 @@ pub fn system_problems(
 
     problems.sort_by_key(|problem| problem.level);
     problems
+}
+
+fn stall_problem(index: usize, own: &NodeStall, now: Timestamp) -> SystemProblem {
+    let NodeStall { node, stall } = own;
+    let link = match stall.cause {
+        StallCause::Suspended | StallCause::Hung => "/actors",
+        StallCause::NoOwner => "/cluster",
+    };
+
+    SystemProblem {
+        id: format!("need-stall-{index}"),
+        subject: Subject::Services,
+        level: if stall.has_waiting_sites() { Level::Failure } else { Level::Warning },
+        title: format!("Analysis has stalled {}", stall.place(node)),
+        text: format!("{}, and {}; {}", stall.reason(), stall.impact(), stall.advice(node)),
+        age: waiting_time(now.plus_secs(-(stall.seconds as f64)), now),
+        link: link.into(),
+        verb: "Inspect",
+    }
 }
 
 /// Returns an item if the region has unreachable nodes, is not serving (a workload has no active
@@ -330,7 +352,7 @@ fn region_problem(
 }
 
 /// Returns one item per distinct node health warning. Changes in the content of logs are left to
-/// the Sources page, because most need no action.
+/// the Sources page, because most need no action, and stalls have their own items.
 fn warnings(health: &NodeResults<HealthView>, size: ClusterSize) -> Vec<SystemProblem> {
     let mut nodes_by_warning: BTreeMap<&String, Vec<String>> = BTreeMap::new();
     for (name, view) in health {
@@ -341,7 +363,9 @@ fn warnings(health: &NodeResults<HealthView>, size: ClusterSize) -> Vec<SystemPr
 
     let item = |(index, (warning, names)): (usize, (&String, Vec<String>))| {
         let (subject, title, link) = match WarningKind::from_wire(warning) {
-            WarningKind::DataQuality | WarningKind::UncoveredLogs => return None,
+            WarningKind::DataQuality | WarningKind::UncoveredLogs | WarningKind::Stall => {
+                return None;
+            }
             WarningKind::LogSource => (Subject::Logs, "Log source warning".into(), "/sources"),
             WarningKind::Node => {
                 let title = format!("Health warning on {}", list(&names));

@@ -11,6 +11,7 @@ use forecast::skill::{Skills, total_skills};
 use futures_util::future::join_all;
 use node_health::diagnostics::NodeDiagnostics;
 use node_health::source_monitor::SourceList;
+use node_health::stalls::Stall;
 use report::forecasting::OutlookQuery;
 use response_service::message::{RunDetail, RunState};
 use std::sync::{Arc, Mutex};
@@ -42,6 +43,13 @@ pub struct PendingApprovals {
     pub total: usize,
     /// The runs that have waited longest.
     pub oldest: Vec<RunDetail>,
+}
+
+/// A stall, and the node on which the events wait.
+#[derive(Debug)]
+pub struct NodeStall {
+    pub node: String,
+    pub stall: Stall,
 }
 
 /// The latest result of a poll.
@@ -153,6 +161,7 @@ pub struct ClusterCache {
     log_coverage: Arc<PollCache<LogCoverage>>,
     actors: Arc<PollCache<Vec<NodeActors>>>,
     health: Arc<PollCache<NodeResults<HealthView>>>,
+    stalls: Arc<PollCache<Vec<NodeStall>>>,
     diagnostics: Arc<PollCache<NodeResults<NodeDiagnostics>>>,
     rollouts: Arc<PollCache<Rollouts>>,
     forecasts: Arc<PollCache<MeasuredForecasts>>,
@@ -205,6 +214,19 @@ impl Console {
     pub(super) async fn health(&self) -> Cached<NodeResults<HealthView>> {
         let fetch = async |cluster: ClusterClient| cluster.health().await;
         self.sources.health.get(self, SLOW_POLL_INTERVAL, fetch).await
+    }
+
+    /// Returns the stalls of the reachable nodes. The survey shows the others.
+    pub(super) async fn stalls(&self) -> Arc<Vec<NodeStall>> {
+        let fetch = async |cluster: ClusterClient| {
+            let mut all = Vec::new();
+            for (node, stalls) in cluster.stalls().await? {
+                let stalls = stalls.into_iter().flatten().flatten();
+                all.extend(stalls.map(|stall| NodeStall { node: node.clone(), stall }));
+            }
+            Ok(all)
+        };
+        self.sources.stalls.get(self, FAST_POLL_INTERVAL, fetch).await.value.unwrap_or_default()
     }
 
     pub(super) async fn diagnostics(&self) -> Cached<NodeResults<NodeDiagnostics>> {

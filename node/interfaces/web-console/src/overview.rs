@@ -4,7 +4,7 @@
 //! nodes can commit writes.
 
 use super::attention::{Subject, SystemProblem, WorkQueue, system_problems};
-use super::cluster_cache::{Cached, MeasuredForecasts};
+use super::cluster_cache::{Cached, MeasuredForecasts, NodeStall};
 use super::cluster_size::ClusterSize;
 use super::forecast::last_day_total;
 use super::layout::Indicators;
@@ -17,10 +17,10 @@ use admin::{ClusterSurvey, RegionsStatus};
 use coordination::roles::Resource;
 use domain::Timestamp;
 use forecast::{Measure, Outlook};
-use formatting::{number, plural, visible};
+use formatting::{list, number, plural, visible};
 use maud::{Html, html};
 use report::summary::describe_open;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 const MAX_CHANGES: usize = 6;
@@ -37,12 +37,13 @@ enum Stage {
 }
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
-    let (snapshot, approvals, survey, actors, health, outlooks) = tokio::join!(
+    let (snapshot, approvals, survey, actors, health, stalls, outlooks) = tokio::join!(
         api.finding_snapshot(),
         api.pending_approvals(),
         api.survey(),
         api.actors(),
         api.health(),
+        api.stalls(),
         api.outlooks()
     );
     let now = api.now();
@@ -55,7 +56,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     };
 
     let size = api.cluster_size();
-    let mut problems = system_problems(&survey, &actors, &health, size, wall);
+    let mut problems = system_problems(&survey, &actors, &health, &stalls, size, wall);
     problems.retain(|problem| can_resolve(api, request, problem));
     if let Some(error) = &approvals.error {
         problems.push(SystemProblem::load_failure("responses", error));
@@ -101,7 +102,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             count => format!("({count}) Overview"),
         },
         class: "overview",
-        head: head(request, &queue, &survey, stage, size),
+        head: head(request, &queue, &survey, &stalls, stage, size),
         left: vec![work, guide],
         right,
     }
@@ -120,10 +121,15 @@ fn head(
     request: &PageRequest,
     queue: &WorkQueue<'_>,
     survey: &Cached<ClusterSurvey>,
+    stalls: &[NodeStall],
     stage: Stage,
     size: ClusterSize,
 ) -> Html {
     let headline = match queue.total() as u64 {
+        // Not every role sees the stall's own item.
+        0 if stalls.iter().any(|own| own.stall.has_waiting_sites()) => {
+            "Analysis has stalled".into()
+        }
         0 if stage == Stage::Onboarding => "No incidents yet".to_owned(),
         0 => "Nothing needs attention".to_owned(),
         count => format!("{} attention", plural(count, "item needs", "items need")),
@@ -163,7 +169,9 @@ fn head(
                         }
                         ". "
                     }
-                    @if let Some(survey) = &survey.value { (summary(&survey.regions, size)) }
+                    @if let Some(survey) = &survey.value {
+                        (summary(&survey.regions, stalls, size))
+                    }
                     @if stage == Stage::Standalone { "Showing the results of a standalone run." }
                 }
             }
@@ -171,7 +179,14 @@ fn head(
     }
 }
 
-fn summary(regions: &RegionsStatus, size: ClusterSize) -> Html {
+fn summary(regions: &RegionsStatus, stalls: &[NodeStall], size: ClusterSize) -> Html {
+    let stalled: BTreeSet<_> = stalls.iter().flat_map(|own| &own.stall.sites).collect();
+    if !stalled.is_empty() {
+        let sites: Vec<_> = stalled.into_iter().map(|site| visible(site)).collect();
+        let noun = if sites.len() == 1 { "site" } else { "sites" };
+        return html! { b { "Events are waiting for analysis at " (noun) " " (list(&sites)) ". " } };
+    }
+
     let not_serving = failing_regions(regions, |region| region.serving);
     html! {
         @match (not_serving.is_empty(), size.has_several_regions) {
@@ -194,9 +209,10 @@ fn failing_regions(
 
 /// Returns the health mark and the counts of the navigation bar.
 pub async fn status_indicators(api: &Console) -> Indicators {
-    let (survey, snapshot, approvals) =
-        tokio::join!(api.survey(), api.finding_snapshot(), api.pending_approvals());
-    let is_healthy = match &survey.value {
+    let (survey, stalls, snapshot, approvals) =
+        tokio::join!(api.survey(), api.stalls(), api.finding_snapshot(), api.pending_approvals());
+    let is_stalled = stalls.iter().any(|own| own.stall.has_waiting_sites());
+    let is_available = match &survey.value {
         Some(survey) => survey.regions.regions.values().all(|own| own.serving && own.durable),
         // Without a survey of the cluster, only this node's own health is known.
         None => {
@@ -205,7 +221,7 @@ pub async fn status_indicators(api: &Console) -> Indicators {
         }
     };
 
-    let (level, word, meaning) = if is_healthy {
+    let (level, word, meaning) = if is_available && !is_stalled {
         ("ok", "Healthy", "Events are analyzed, and the results are stored")
     } else {
         ("bad", "Degraded", "Events are waiting, or the results cannot be stored safely")

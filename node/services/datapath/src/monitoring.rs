@@ -1,5 +1,7 @@
 //! The metrics, health and backlog of a node's detection, read from what its actors publish.
 
+mod stalls;
+
 use crate::{DataPath, RunningState};
 use actors::detection::ensemble::EnsembleStatus;
 use actors::detection::findings::FindingsStatus;
@@ -11,7 +13,7 @@ use flow_control::tree::LifecycleStatus;
 use observability::health::{
     BreakerHealth, HealthDetails, ImpairedActor, ModelHealth, ModelStatus,
 };
-use observability::{Backlog, Metrics, Reporter, counter, gauge};
+use observability::{Backlog, Metrics, Reporter, Stall, counter, gauge};
 use pipeline::supervision_tree::is_required;
 use std::sync::atomic::Ordering;
 
@@ -190,6 +192,10 @@ impl Reporter for DataPath {
             let status = actor.status;
             out.impaired_actors.push(ImpairedActor { path: actor.path, status, required });
         }
+    }
+
+    fn stalls(&self) -> Vec<Stall> {
+        self.running.get().map(RunningState::stalls).unwrap_or_default()
     }
 
     /// Reports unfinished work, for a client that waits until the cluster is idle.

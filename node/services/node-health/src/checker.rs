@@ -3,6 +3,7 @@
 use crate::diagnostics::DiagnosticsService;
 use crate::renewal::CertificateRenewer;
 use crate::source_monitor::SourceMonitor;
+use crate::stalls::StallMonitor;
 use actors::ports::Clock;
 use actors::service::{Service, observe_state};
 use cluster::replication::Replication;
@@ -10,7 +11,7 @@ use cluster::transport::Transport;
 use coordination::health::{CertificateLifetime, Vitals, WarningThrottle};
 use domain::lock;
 use host::{clock, usage};
-use observability::Monitor;
+use observability::{Monitor, Stall};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};
@@ -32,9 +33,11 @@ pub struct HealthView {
 pub enum WarningKind {
     /// A change in the content of a log, such as a field that has disappeared.
     DataQuality,
-    /// Logs that are stored but not analyzed, which is normal for most programs.
+    /// A source of which nearly all records are stored but not analyzed.
     UncoveredLogs,
     LogSource,
+    /// Events that wait without verdicts.
+    Stall,
     Node,
 }
 
@@ -46,6 +49,8 @@ impl WarningKind {
             || warning.contains(" more data quality issues;");
         if is_about_quality {
             Self::DataQuality
+        } else if warning.starts_with(Stall::WARNING_PREFIX) {
+            Self::Stall
         } else if warning.ends_with("or filter them at the sender") {
             Self::UncoveredLogs
         } else if warning.starts_with("source ") || warning.ends_with("/sources") {
@@ -65,6 +70,7 @@ pub struct HealthChecker {
     /// Collects warnings from the subsystems.
     pub monitor: Arc<Monitor>,
     pub sources: Arc<SourceMonitor>,
+    pub stalls: Arc<StallMonitor>,
     pub diagnostics: Arc<DiagnosticsService>,
     pub renewal: CertificateRenewer,
     pub memory_budget_mib: Option<u64>,
@@ -118,7 +124,7 @@ impl HealthChecker {
         }
     }
 
-    /// Returns a service that runs the checks and watches the sources for the lifetime of the node.
+    /// Returns a service that runs the checks and the monitors for the lifetime of the node.
     pub fn service(self: &Arc<Self>) -> Service {
         let health = Arc::clone(self);
         let observed = Arc::clone(self);
@@ -129,6 +135,7 @@ impl HealthChecker {
                 tokio::join!(
                     health.check_regularly(&*clock),
                     health.sources.watch(),
+                    health.stalls.watch(),
                     health.diagnostics.watch()
                 );
                 Ok(())

@@ -21,6 +21,8 @@ pub enum AlertKind {
     Integration,
     /// An API key expires soon.
     ExpiringKey,
+    /// Events wait, and get no verdicts.
+    StalledAnalysis,
 }
 
 impl AlertKind {
@@ -32,6 +34,7 @@ impl AlertKind {
             Self::HeldResponse => "approval",
             Self::Integration => "integration",
             Self::ExpiringKey => "key",
+            Self::StalledAnalysis => "analysis",
         }
     }
 
@@ -44,6 +47,7 @@ impl AlertKind {
             Self::HeldResponse => "more responses wait for approval",
             Self::Integration => "more integrations have failed their checks",
             Self::ExpiringKey => "more API keys expire soon",
+            Self::StalledAnalysis => "more stalls hold up the analysis",
         }
     }
 
@@ -54,7 +58,7 @@ impl AlertKind {
             Self::CriticalWindow => "Forecast",
             Self::ResponseTarget => "Incidents",
             Self::HeldResponse => "Responses",
-            Self::Integration | Self::ExpiringKey => "Overview",
+            Self::Integration | Self::ExpiringKey | Self::StalledAnalysis => "Overview",
         }
     }
 }

@@ -14,11 +14,13 @@ mod dedup;
 mod entity_state;
 mod idle;
 mod load;
+mod progress;
 mod proposals;
 mod queues;
 mod sources;
 
 pub use load::NodeCapacity;
+pub use progress::{Progress, Results};
 
 use crate::limits::{
     CLAIM_INTERVAL, LIVE_PRIORITY, LOAD_INTERVAL, MAX_JOBS_PER_COMMIT, MAX_QUEUED_JOBS,
@@ -101,6 +103,7 @@ pub struct Engine {
     pub repeats: Arc<AtomicU64>,
     /// The advice to divide those of this node's sites that near its capacity.
     pub proposals: Arc<Mutex<Vec<String>>>,
+    pub progress: Arc<Mutex<Progress>>,
 }
 
 #[derive(Clone)]
@@ -157,6 +160,7 @@ impl Engine {
 
         let repeats = Arc::default();
         let proposals = Arc::default();
+        let progress = Arc::default();
         let dispatch_loop = DispatchLoop {
             dispatcher,
             names: deps.pipeline.sources.clone(),
@@ -170,6 +174,7 @@ impl Engine {
             busy_sites: BusySites::default(),
             samples: AddressSamples::default(),
             proposals: Arc::clone(&proposals),
+            progress: Arc::clone(&progress),
             live_until: Duration::ZERO,
             erased: 0,
             open: BTreeSet::new(),
@@ -187,6 +192,7 @@ impl Engine {
             clock,
             repeats,
             proposals,
+            progress,
         };
         (engine, dispatch_loop.run(PriorityReceiver::new(high, normal)))
     }
@@ -214,6 +220,9 @@ impl Engine {
             let origin =
                 JobOrigin { received_at: self.clock.now(), trace: TraceContext::current() };
             let is_high = work.as_ref().is_some_and(|work| work.target.priority == Priority::High);
+            if let Some(work) = &work {
+                lock(&self.progress).arrivals.insert(work.target.workload, origin.received_at);
+            }
             let request = AnalyzeRequest { work, durability, shares, origin, reply };
 
             self.high_priority_total.fetch_add(u64::from(is_high), Ordering::Relaxed);
@@ -321,6 +330,7 @@ struct DispatchLoop {
     load: LoadMeter,
     samples: AddressSamples,
     proposals: Arc<Mutex<Vec<String>>>,
+    progress: Arc<Mutex<Progress>>,
     /// The time until which live events take priority over waiting for models.
     live_until: Duration,
     /// The digest of the erasures that were last applied to the state in memory.
@@ -355,7 +365,10 @@ impl DispatchLoop {
                 // Wake up when the writer finishes a commit, to send the next barrier.
                 _ = recorded.changed(), if !self.open.is_empty() => {}
                 request = jobs.recv() => match request {
-                    Some(request) => self.handle_request(request).await?,
+                    Some(request) => {
+                        self.handle_request(request).await?;
+                        lock(&self.progress).has_dealt = true;
+                    }
                     None => return Ok(()),
                 },
                 timer = next_timer => match timer {

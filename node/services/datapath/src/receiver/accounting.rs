@@ -8,6 +8,7 @@ mod activity;
 mod arrivals;
 mod channels;
 mod tally;
+mod waiting;
 
 pub use activity::{
     ActivityReport, Arrival, HOST_PREFIX, MAX_LOG_TYPES, RecordCounts, SourceActivity,
@@ -16,6 +17,7 @@ pub use activity::{
 pub use arrivals::{Arrivals, LogType};
 pub use channels::{ChannelSet, IMPORTANT_CHANNELS, MAX_WINDOWS_HOSTS};
 pub use tally::{RejectReason, Tally};
+pub use waiting::WaitingInput;
 
 use crate::receiver::quality::SourceQuality;
 use activity::{Activity, SentFile};
@@ -91,6 +93,15 @@ struct SourceCounters {
     relays_until: Duration,
 }
 
+/// Returns whether so many of the `received` records are `unanalyzed` that their log is evidently
+/// not supported. Every host logs some programs that no rule covers.
+pub const fn is_unrecognized(unanalyzed: u64, received: u64) -> bool {
+    // A few test messages are not judged.
+    const MIN_RECORDS: u64 = 20;
+    const MAX_PERCENT: u64 = 95;
+    received >= MIN_RECORDS && 100 * unanalyzed > MAX_PERCENT * received
+}
+
 impl SourceCounters {
     /// Counts an error, and returns whether to log it. One that recurs must not hide the others.
     fn add_error(&mut self, error: &str, now: Duration) -> bool {
@@ -113,11 +124,16 @@ impl SourceCounters {
         error.into_iter().chain(rejected).chain(self.describe_unsupported(now)).collect()
     }
 
-    /// Returns the warning about programs whose recent records nothing could analyze. Routine
-    /// housekeeping programs are left out.
+    /// Returns a warning if nothing could analyze nearly all of the source's records. It names
+    /// their programs, apart from routine housekeeping.
     fn describe_unsupported(&self, now: Duration) -> Option<String> {
-        let recent = self.programs.iter().filter(|(_, counter)| counter.is_recent(now));
-        let mut programs: Vec<_> = recent.filter(|(name, _)| !is_routine(name)).collect();
+        let unusual = || self.programs.iter().filter(|(name, _)| !is_routine(name));
+        if !is_unrecognized(unusual().map(|(_, counter)| counter.total).sum(), self.received) {
+            return None;
+        }
+
+        let mut programs: Vec<_> =
+            unusual().filter(|(_, counter)| counter.is_recent(now)).collect();
         programs.sort_by_key(|(_, counter)| Reverse(counter.recent));
         let total = programs.iter().map(|(_, counter)| counter.recent).sum();
         if total == 0 {
@@ -165,6 +181,7 @@ pub struct IngestStats {
     connections: CallStats,
     received: AtomicU64,
     pub quality: Arc<SourceQuality>,
+    pub waiting: WaitingInput,
 }
 
 impl Default for IngestStats {
@@ -176,6 +193,7 @@ impl Default for IngestStats {
             connections: CallStats::default(),
             received: AtomicU64::new(0),
             quality: Arc::default(),
+            waiting: WaitingInput::default(),
         }
     }
 }
@@ -210,7 +228,8 @@ impl IngestStats {
 
     /// Returns the sources that this node has received in the last hour.
     pub fn activity(&self) -> ActivityReport {
-        lock(&self.activity).report(self.clock.wall())
+        let report = lock(&self.activity).report(self.clock.wall());
+        ActivityReport { waiting_secs: self.waiting.longest_wait().as_secs_f64(), ..report }
     }
 
     /// Returns the number of records received from all sources.

@@ -425,6 +425,7 @@ impl Ingest {
         durability: Durability,
         message: OwnerMessage,
     ) -> Result<Vec<PassedLog>, String> {
+        self.stats.waiting.record_attempt(owner.workload);
         let response = match message {
             OwnerMessage::Local(target, shares) => {
                 self.local.analyze(target, durability, shares).await
@@ -444,6 +445,7 @@ impl Ingest {
             }
         };
 
+        self.stats.waiting.record_response(owner.workload, &response);
         match response {
             DataResponse::Analyzed => Ok(Vec::new()),
             DataResponse::Passed(logs) => Ok(logs),

@@ -42,6 +42,9 @@ const ALWAYS_ON_SECS: f64 = 2.0 * DAY_SECS;
 /// this length does not mean that the cluster was down.
 const MAX_ROUND_SECS: f64 = 6.0;
 
+/// A node whose records have waited this long for verdicts holds up their senders.
+const MAX_WAITING_SECS: f64 = 10.0;
+
 /// The reports of the reachable nodes, by name.
 pub type Reports = BTreeMap<String, ActivityReport>;
 
@@ -140,6 +143,9 @@ pub struct SourceTable {
     pub version: Timestamp,
     /// The time since which the sources have been watched without a break.
     watched_since: Timestamp,
+    /// The time at which each node last held up its senders.
+    #[serde(default)]
+    held_up_at: BTreeMap<String, Timestamp>,
     pub sources: BTreeMap<String, SourceEntry>,
     pub log_types: Vec<(LogType, Timestamp)>,
     /// The senders with files or hosts beyond the limits.
@@ -259,6 +265,8 @@ impl SourceTable {
             self.watched_since = now;
         }
 
+        self.note_waiting_records(reports, now, min_secs);
+
         // Senders come first, because the outage of a host depends on that of its sender.
         let mut names: Vec<String> = self.sources.keys().cloned().collect();
         names.sort_by_key(|name| name.starts_with(HOST_PREFIX));
@@ -277,6 +285,7 @@ impl SourceTable {
             } else if overdue > 0.0
                 && now.since(expected_since) > min_secs
                 && !is_covered
+                && !self.held_up_at.contains_key(&entry.node)
                 && !entry.has_outage()
             {
                 entry.outage = Some(Outage {
@@ -289,6 +298,17 @@ impl SourceTable {
                     may_be_asleep: name.starts_with(HOST_PREFIX)
                         && entry.latest.at.since(entry.rhythm.awake_since) < ALWAYS_ON_SECS,
                 });
+            }
+        }
+    }
+
+    /// Remembers the nodes that have held up their senders within `min_secs`. Their sources only
+    /// look silent, and need that time to catch up.
+    fn note_waiting_records(&mut self, reports: &Reports, now: Timestamp, min_secs: f64) {
+        self.held_up_at.retain(|_, at| now.since(*at) <= min_secs);
+        for (node, report) in reports {
+            if report.waiting_secs >= MAX_WAITING_SECS.min(min_secs / 2.0) {
+                self.held_up_at.insert(node.clone(), now);
             }
         }
     }

@@ -25,7 +25,7 @@ const SECRET_PREFIX: &str = "whsec_";
 const KEY_BYTES: std::ops::RangeInclusive<usize> = 24..=64;
 
 /// The types of events. A subscription may also name a group, as in `finding.*`.
-const EVENTS: [&str; 21] = [
+const EVENTS: [&str; 23] = [
     "finding.created",
     "finding.updated",
     "finding.closed",
@@ -47,6 +47,8 @@ const EVENTS: [&str; 21] = [
     "integration.ended",
     "key.expiring",
     "key.ended",
+    "analysis.stalled",
+    "analysis.ended",
 ];
 
 /// The groups of events that releases up to 0.3.0 refuse in a subscription.
@@ -141,6 +143,10 @@ impl WebhookChannel {
 
     /// Returns the feature without which a member would refuse the subscriptions.
     pub(crate) fn required_feature(&self) -> Option<Feature> {
+        if self.events.iter().any(|pattern| pattern.starts_with("analysis.")) {
+            return Some(Feature::StallEvents);
+        }
+
         let is_reminder = |event: &str| REMINDER_GROUPS.iter().any(|name| event.starts_with(name));
         let matches_only_reminders = |pattern: &String| {
             EVENTS.into_iter().filter(|event| matches_event(pattern, event)).all(is_reminder)

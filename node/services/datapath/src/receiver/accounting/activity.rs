@@ -146,6 +146,9 @@ pub struct ActivityReport {
     /// The channels of each Windows host, by its name without the domain.
     #[serde(default)]
     pub windows_hosts: BTreeMap<String, ChannelSet>,
+    /// The time for which records have been waiting for verdicts. They count only once they have.
+    #[serde(default)]
+    pub waiting_secs: f64,
 }
 
 /// The longest label in a DNS name.

@@ -129,7 +129,8 @@ impl Ingest {
         let attempt = || async {
             self.check_quota()?;
             for route in &self.routes(site)? {
-                self.check_reachable(route)?;
+                self.check_reachable(route)
+                    .inspect_err(|_| self.stats.waiting.record_refusal(route.workload))?;
             }
             Ok(())
         };
