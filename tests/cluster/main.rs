@@ -63,6 +63,7 @@ mod offline_audit;
 mod older_clients;
 mod onboarding;
 mod order;
+mod ordinary_operation;
 mod parity;
 mod parsers;
 mod parties;

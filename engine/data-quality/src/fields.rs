@@ -15,6 +15,11 @@ pub(super) const MAX_EXTRA_FIELDS: usize = 32;
 /// The bit of the first untyped field in [`Readings::present`].
 pub(super) const FIRST_EXTRA: usize = 32;
 
+/// The untyped fields by which a log tells its types of records apart, each of which has its own
+/// fields: those of Windows, auditd, Suricata, CloudTrail, Okta and Microsoft 365.
+const TYPE_FIELDS: [&str; 7] =
+    ["EventID", "Provider_Name", "type", "event_type", "eventName", "eventType", "Operation"];
+
 /// A typed field.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Field {
@@ -172,6 +177,16 @@ fn hash_or_zero(text: Option<&Text>) -> u64 {
     text.map_or(0, |text| hash_bytes(text.as_bytes()))
 }
 
+/// Returns a hash of a record's [`TYPE_FIELDS`], which is 0 if it has none.
+fn record_type(extra: &[(Text, Value)]) -> u64 {
+    let fields = extra.iter().filter(|(name, _)| TYPE_FIELDS.contains(&name.as_str()));
+    let hashes = fields.map(|(_, value)| match value {
+        Value::Int(number) => mix64(*number as u64),
+        other => other.as_str().map_or(0, |text| hash_bytes(text.as_bytes())),
+    });
+    hashes.fold(0, u64::wrapping_add)
+}
+
 impl Readings {
     /// Reads the monitored values of `event`. `names` lists the monitored untyped fields.
     pub fn from_event(event: &Event, names: &[Text]) -> Self {
@@ -188,7 +203,7 @@ impl Readings {
         readings.name(event.user.as_ref());
         readings.name(event.uid.as_ref());
 
-        let kind = readings.body(&event.body);
+        let kind = readings.body(&event.body) ^ record_type(&event.extra);
         readings.kind = mix64(kind ^ hash_bytes(event.origin.service.as_bytes()));
         readings.extra(&event.extra, names);
         readings

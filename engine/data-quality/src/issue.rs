@@ -23,6 +23,28 @@ pub struct QualityIssue {
     pub cases: u64,
 }
 
+impl QualityIssue {
+    /// Returns whether the source is evidently broken. The other changes also follow from what its
+    /// hosts and their visitors do, such as a scan, a quiet weekend or a new application.
+    pub const fn is_fault(&self) -> bool {
+        match self.change {
+            QualityChange::Missing { .. } => 2 * self.cases > self.looked_at,
+            QualityChange::Malformed { .. }
+            | QualityChange::Ahead { .. }
+            | QualityChange::Stuck => true,
+            QualityChange::Vanished { .. }
+            | QualityChange::Outside { .. }
+            | QualityChange::Shifted { .. }
+            | QualityChange::Constant { .. }
+            | QualityChange::Varied { .. }
+            | QualityChange::Replaced { .. }
+            | QualityChange::Gap { .. }
+            | QualityChange::Silent { .. }
+            | QualityChange::Backwards { .. } => false,
+        }
+    }
+}
+
 /// A kind of data quality change, with its baseline. Fractions range from 0 to 1.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", tag = "kind")]

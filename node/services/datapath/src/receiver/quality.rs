@@ -4,7 +4,7 @@
 //! Missing fields are counted over the same time.
 
 use archive::PositionedBatch;
-use data_quality::{QualityChange, QualityMonitor};
+use data_quality::{QualityChange, QualityIssue, QualityMonitor};
 use domain::{IntakeCounts, lock};
 use formatting::visible;
 use host::clock::{Clock as _, SystemClock};
@@ -166,14 +166,14 @@ impl SourceQuality {
         all
     }
 
-    /// Returns the ongoing issues of the active sources.
-    fn issues(&self) -> Vec<DataQualityIssue> {
+    /// Returns the selected ongoing issues of the active sources.
+    fn issues(&self, is_selected: impl Fn(&QualityIssue) -> bool) -> Vec<DataQualityIssue> {
         let mut ongoing = Vec::new();
         for (key, MonitoredSource { monitor, .. }) in self.active_sources() {
             for issue in lock(&monitor).quality.issues() {
                 // The logs in pushed requests are interleaved, so their times say nothing.
                 let is_meaningful = key.log.is_some() || !is_about_time(&issue.change);
-                if issue.until.is_none() && is_meaningful {
+                if issue.until.is_none() && is_meaningful && is_selected(&issue) {
                     let description = data_quality::describe_issue(&issue);
                     ongoing.push(DataQualityIssue { source: key.name(), description });
                 }
@@ -185,7 +185,7 @@ impl SourceQuality {
 
 impl Reporter for SourceQuality {
     fn warnings(&self) -> Vec<String> {
-        let issues = self.issues();
+        let issues = self.issues(QualityIssue::is_fault);
         let warning = |DataQualityIssue { source, description }: &DataQualityIssue| {
             format!("source {source}: {description}; check whether its configuration has changed")
         };
@@ -200,11 +200,11 @@ impl Reporter for SourceQuality {
 
     fn metrics(&self, out: &mut Metrics) {
         let help = "Ongoing changes in the quality of received records.";
-        out.one(gauge("data_quality_issues", help), self.issues().len() as f64);
+        out.one(gauge("data_quality_issues", help), self.issues(|_| true).len() as f64);
     }
 
     fn health(&self, out: &mut HealthDetails) {
-        out.data_quality.extend(self.issues());
+        out.data_quality.extend(self.issues(|_| true));
         out.missing_fields.extend(self.missing_fields());
     }
 }

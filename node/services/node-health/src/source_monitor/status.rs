@@ -4,20 +4,15 @@
 //! rhythm, and with it a threshold for silence, once it has sent often enough to be expected again.
 
 use super::table::{Reports, SourceTable};
-use datapath::receiver::accounting::RecordCounts;
+use datapath::receiver::accounting::{RecordCounts, is_unrecognized};
 use domain::Timestamp;
 use formatting::time;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use utoipa::ToSchema;
 
-/// The shares of records from which a source is degraded. Every host logs programs that no rule
-/// covers, so only a source that is almost entirely unsupported stands out.
+/// The share of parse failures from which a source is degraded.
 const MAX_FAILED_SHARE: f64 = 0.05;
-const MAX_UNANALYZED_SHARE: f64 = 0.95;
-
-/// The fewest records whose unanalyzed share is judged, so that test messages raise no warning.
-const MIN_JUDGED_RECORDS: u64 = 20;
 
 /// The state of a source, most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
@@ -96,9 +91,7 @@ fn exceeds_share(part: u64, whole: u64, share: f64) -> bool {
 fn is_degraded(counts: RecordCounts) -> bool {
     let RecordCounts { received, failed, unsupported, routine } = counts;
     let unrecognized = failed + unsupported.saturating_sub(routine);
-    let is_unrecognized = received >= MIN_JUDGED_RECORDS
-        && exceeds_share(unrecognized, received, MAX_UNANALYZED_SHARE);
-    is_unrecognized || exceeds_share(failed, received, MAX_FAILED_SHARE)
+    is_unrecognized(unrecognized, received) || exceeds_share(failed, received, MAX_FAILED_SHARE)
 }
 
 fn source_id(name: &str) -> String {
