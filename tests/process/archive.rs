@@ -47,7 +47,7 @@ fn log_text_stays_text_and_mistakes_are_explained() {
         "time": "2026-01-05T08:00:00Z", "user": "=cmd|\u{1b}[2J\u{9b}2J", "path": r"C:\Temp\a*b"
     });
     std::fs::write(dir.join("app.json"), format!("{record}\n{{\"cut\n")).unwrap();
-    for query in [r"C:\Temp\a", r"path:*\temp\a\*b", "product:unparsed"] {
+    for query in [r"C:\Temp\a", r"path:*\\temp\\a\*b", "product:unparsed"] {
         assert_eq!(search(dir, query, &["app.json"])["matched"], 1, "{query}");
     }
     assert!(

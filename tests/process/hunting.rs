@@ -109,10 +109,44 @@ fn misspelled_field_gets_a_hint_wherever_it_is_used() {
 }
 
 #[test]
-fn list_of_another_query_language_gets_a_hint() {
-    let temp = connections();
-    let result = run(temp.path(), &["search", "orig_bytes IN (1, 3)", LOG]);
-    assert!(text(&result.stderr).contains("write `orig_bytes:(a OR b)`"), "{result:?}");
+fn filter_is_read_as_analysts_write_it_in_a_search_and_in_a_rule() {
+    let process = |id: u8, image: &str, source: &str| {
+        json!({
+            "EventTime": "2026-01-05T08:00:00Z", "Computer": "ws1", "EventID": id, "Image": image,
+            "Channel": "Microsoft-Windows-Sysmon/Operational", "SourceIp": source,
+            "User": "CORP\\ann",
+        })
+    };
+    let temp = write([
+        process(1, r"C:\Windows\System32\cmd.exe", "10.2.0.5"),
+        process(3, r"C:\Program Files\App\a.exe", "10.1.0.5"),
+        process(1, r"C:\Users\ann\update.exe", "10.2.0.5"),
+        process(5, r"\\files\share\setup.exe", "10.2.0.5"),
+    ]);
+    let dir = temp.path();
+
+    for (query, count) in [
+        (r"Image=C:\Windows\*", 1),
+        (r"Image=C:\Windows\\*", 1),
+        (r"NOT Image=C:\Users\*", 3),
+        (r"Image:*\Users\*\update.exe", 1),
+        (r#"Image="\\files\share\setup.exe""#, 1),
+        (r"Image IN ('C:\Program Files\*', “\\files\*”)", 2),
+        (r"User=CORP\* && -EventID:1", 2),
+        ("EventID NOT IN (1, 3) || EventID=3", 2),
+        (r#"SourceIp="10.1.0.0/24""#, 1),
+    ] {
+        assert_eq!(search(dir, query, &[LOG])["matched"], count, "{query}");
+    }
+    assert_eq!(rows(&connections(), "10.0.0.8/31 | table dst_port"), json!([[22]]));
+
+    let rule = output(dir, &["search", r"Image=C:\Users\*", "--as-rule", "In a profile"]);
+    std::fs::write(dir.join("rule.yml"), rule).unwrap();
+    let detected = output(dir, &["detect", LOG, "--rules=rule.yml", "--no-state", "--out=-"]);
+    assert!(detected.contains("In a profile"), "{detected}");
+
+    let refused = run(dir, &["search", r"NOT Image=C:\Program Files\*", LOG]);
+    assert!(!refused.status.success() && text(&refused.stderr).contains("put it in quotes"));
 }
 
 #[test]

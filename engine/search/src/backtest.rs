@@ -4,7 +4,7 @@ use crate::error::QueryError;
 use crate::event::FoundEvent;
 use crate::replay::Replay;
 use crate::response::Gap;
-use crate::row::{Restorer, StoredRow};
+use crate::row::{Restorer, StoredRow, UNPARSED};
 use crate::time::{TimeRange, format_time};
 use domain::entity::Entity;
 use domain::{Event, EventBatch, RuleHit, Text, Timestamp};
@@ -252,7 +252,10 @@ impl Backtest {
         for (site, rows) in by_site {
             for (mut batch, rows) in restorer.batches(&rows) {
                 let recent = self.recent.entry(site.clone()).or_default();
-                batch.events.retain(|event| recent.insert(event));
+                // Live detection sees neither unparsed records nor repeated ones.
+                batch
+                    .events
+                    .retain(|event| event.origin.product != UNPARSED && recent.insert(event));
 
                 // `batches` has set each event's offset to the index of its row.
                 for (event, hit) in self.find_hits(&site, batch) {

@@ -39,7 +39,7 @@ pub use exceptions::{compile_exceptions, exception_filter};
 pub use hints::FieldCensus;
 pub use plan::Search;
 pub use query::filter::{Filter, Operand, Predicate};
-pub use query::{Column, Query, is_plain_field, quote};
+pub use query::{Column, Query, check_saved_rule, is_plain_field, quote, quote_parts};
 pub use replay::Replay;
 pub use response::{DEFAULT_EVENTS, Gap, MAX_EVENTS, SearchRequest, SearchResponse, Table};
 pub use row::{

@@ -142,7 +142,6 @@ impl Search {
         };
 
         if self.goal.after.is_none() {
-            response.hints.extend_from_slice(&self.query.hints);
             if found.matched > 1 && self.query.counts_failed_logons() {
                 response.hints.push(COUNT_ATTEMPTS.to_owned());
             }

@@ -1,5 +1,6 @@
 //! The syntax tree of a query, and its translation to Sigma.
 
+mod canonical;
 mod commands;
 mod comparison;
 mod fields;
@@ -7,9 +8,12 @@ pub(crate) mod filter;
 mod parser;
 mod steps;
 
+pub(crate) use canonical::split_list_operator;
+pub use canonical::{quote, quote_parts};
 pub use fields::is_plain_field;
 
 use crate::error::QueryError;
+use crate::row::UNPARSED;
 use crate::stats::Stats;
 use crate::value::Direction;
 use rules::LOG_HOST;
@@ -27,10 +31,10 @@ pub struct Query {
     pub(crate) optional_fields: Vec<String>,
     /// Whether the filter has a term with an operator, such as `EventID=4688`, or on `log_host`.
     has_extended_terms: bool,
-    /// Warnings about the syntax of other query languages that was read as text.
-    pub(crate) hints: Vec<String>,
-    /// The text before the first bar.
+    /// The part of `text` before the first bar.
     filter: String,
+    /// The query in its canonical spelling.
+    text: String,
 }
 
 /// The commands after the filter.
@@ -86,7 +90,24 @@ impl Query {
         parser::parse(text)
     }
 
-    /// Returns the text of the filter, without the commands.
+    /// Parses a query that was stored, or that another node has sent. Both happens only in the
+    /// canonical spelling, so any other text comes from a release that read it differently.
+    pub fn parse_stored(text: &str) -> Result<Self, QueryError> {
+        const MISREAD: &str = "an earlier release misread it";
+
+        let query = Self::parse(text).map_err(|error| QueryError(format!("{MISREAD}: {error}")))?;
+        if query.text != text {
+            return Err(QueryError(format!("{MISREAD}, and it now means `{}`", query.text)));
+        }
+        Ok(query)
+    }
+
+    /// Returns the query in the canonical spelling, which every release reads in the same way.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Returns the canonical text of the filter, without the commands.
     pub fn filter(&self) -> &str {
         &self.filter
     }
@@ -157,8 +178,16 @@ impl Query {
             ));
         }
 
+        if self.needs_unparsed_records() {
+            return Err(QueryError(
+                "rules do not see unparsed records, so this one would never fire; add a parser \
+                 for them, and write the rule for its fields"
+                    .into(),
+            ));
+        }
+
         let id = domain::entity::hash_bytes(title.as_bytes());
-        let description = Value::from(format!("Saved from the search {}", self.filter));
+        let description = Value::from(format!("{SAVED_FROM}{}", self.filter));
         let mut rule = format!(
             "title: {}\nid: search-{id:016x}\ndescription: {description}\n\
              level: {level}\n{LOG_SOURCE}",
@@ -170,6 +199,27 @@ impl Query {
         let _ = writeln!(rule, "  condition: {}", sigma_condition(&self.condition));
         Ok(rule)
     }
+
+    /// Returns whether no event that was parsed can match.
+    fn needs_unparsed_records(&self) -> bool {
+        let is_unparsed =
+            |value: &Value| value.as_str().is_some_and(|text| text.eq_ignore_ascii_case(UNPARSED));
+        let mut result_if_parsed = |index: usize| {
+            let Term { field, values, .. } = &self.terms[index];
+            let is_origin = matches!(field.as_str(), "product" | "log");
+            (is_origin && values.iter().all(is_unparsed)).then_some(false)
+        };
+        filter::evaluate(&self.condition, &mut result_if_parsed) == Some(false)
+    }
+}
+
+/// The start of the description of a rule that was saved from a search.
+const SAVED_FROM: &str = "Saved from the search ";
+
+/// Checks that a rule with this description does what the search from which it was saved means.
+pub fn check_saved_rule(description: &str) -> Result<(), QueryError> {
+    let Some(filter) = description.strip_prefix(SAVED_FROM) else { return Ok(()) };
+    Query::parse_stored(filter)?.to_rule("", "").map(drop)
 }
 
 const LOG_SOURCE: &str = "logsource: {product: watchfire, category: any}\ndetection:\n";
@@ -210,24 +260,6 @@ fn sigma_operand(condition: &Condition) -> String {
     }
 }
 
-/// Returns a query's notation for exactly this value.
-pub fn quote(value: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-' | '@');
-    if !value.is_empty() && value.chars().all(is_plain) && !parser::is_operator(value) {
-        return value.to_owned();
-    }
-
-    let mut quoted = String::from('"');
-    for c in value.chars() {
-        if matches!(c, '"' | '\\' | '*' | '?') {
-            quoted.push('\\');
-        }
-        quoted.push(c);
-    }
-    quoted.push('"');
-    quoted
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -265,19 +297,16 @@ mod tests {
     }
 
     #[test]
-    fn foreign_syntax_is_accepted_with_a_hint() {
-        for (query, spelling) in [
-            ("EventID IN (1, 3)", "`EventID:(a OR b)`"),
-            ("a EventID not in(1,3) | count", "`NOT EventID:(a OR b)`"),
-            ("-EventID:1", "`NOT EventID:1`"),
-            ("a -Custom:\"b c\"", "`NOT Custom:VALUE`"),
-        ] {
-            let hints = Query::parse(query).unwrap().hints;
-            assert!(hints.len() == 1 && hints[0].contains(spelling), "{query}: {hints:?}");
-        }
-        for query in ["\"-f:1\"", "\"f IN (1)\"", "logged in", "-enc", "--f=1", "f:(1 OR 3)"] {
-            assert!(Query::parse(query).unwrap().hints.is_empty(), "{query}");
-        }
+    fn line_break_in_a_quoted_value_matches() {
+        let script = "a\r\nb *";
+        assert!(matches(&format!("f:{}", quote(script)), Field::Text(script.into())));
+    }
+
+    #[test]
+    fn rule_needs_records_that_were_parsed() {
+        let is_rule = |query| Query::parse(query).unwrap().to_rule("t", "low").is_ok();
+        assert!(!is_rule("product:unparsed") && !is_rule("a log=Unparsed"));
+        assert!(is_rule("a NOT product:unparsed") && is_rule("a OR product:unparsed"));
     }
 
     #[test]
@@ -291,8 +320,7 @@ mod tests {
             ("f:10.0.0.0/33", "invalid network"),
             ("window.src.age:1", "backtest"),
             ("dst_port>x", "needs numbers"),
-            ("a -dst_port:22", "use NOT"),
-            ("port:22,80", "is a number"),
+            ("port:ssh", "is a number"),
             ("f:[9 TO 1]", "is empty"),
             ("f:/a.c/", r#"f=~"a.c""#),
             ("a | sum f", "unknown command"),

@@ -38,7 +38,7 @@ pub fn check(search: &dyn Fn(&str) -> Value) {
 
     let hints = |query| search(query)["hints"].to_string();
     assert!(hints("status=failure | count by src_ip").contains("sum(failed_attempts)"));
-    assert!(hints(r"Image=C:\Windows\*").contains(r"write `C:\\Windows\\\\*`"));
+    assert_eq!(search(r"Image=C:\Windows\*")["matched"], 1);
     assert_eq!(search(r"Image=C:\Windows\\*")["matched"], 1);
 }
 

@@ -137,7 +137,7 @@ fn whole_words(text: &str) -> String {
 }
 
 /// Returns the operator with which `text` begins, and the text after it.
-fn split_operator(text: &str) -> Option<(&'static str, &str)> {
+pub(super) fn split_operator(text: &str) -> Option<(&'static str, &str)> {
     let text = text.trim_start();
     OPERATORS.into_iter().find_map(|operator| Some((operator, text.strip_prefix(operator)?)))
 }

@@ -1,7 +1,7 @@
 //! The names of fields in a query.
 
 use super::parser::{Result, invalid};
-use rules::{Field, LOG_HOST};
+use rules::{Field, LOG_HOST, TypedField};
 
 pub(super) const HOST: &str = "host";
 
@@ -20,6 +20,26 @@ const SHORTHANDS: [(&str, &[&str]); 5] = [
     ("http_host", &["http.hostname"]),
 ];
 
+/// The fields of Windows and cloud logs that analysts use most, apart from those of accounts, files
+/// and addresses.
+const COMMON_FIELDS: [&str; 11] = [
+    "EventID",
+    "EventCode",
+    "Channel",
+    "Computer",
+    "CommandLine",
+    "ParentCommandLine",
+    "ScriptBlockText",
+    "LogonType",
+    "TargetObject",
+    "eventName",
+    "eventSource",
+];
+
+/// The fields of those logs that hold one address.
+const ADDRESS_FIELDS: [&str; 6] =
+    ["SourceIp", "DestinationIp", "IpAddress", "DestAddress", "ClientIP", "sourceIPAddress"];
+
 pub(super) fn expand_shorthand(name: &str) -> Option<&'static [&'static str]> {
     SHORTHANDS.iter().find(|(shorthand, _)| *shorthand == name).map(|(_, fields)| *fields)
 }
@@ -28,6 +48,39 @@ pub(super) fn expand_shorthand(name: &str) -> Option<&'static [&'static str]> {
 /// to a field of the log's own records.
 pub(super) fn is_built_in(name: &str) -> bool {
     Field::parse(name) != Field::Untyped || expand_shorthand(name).is_some()
+}
+
+/// Returns whether `name` before an operator is surely a field, and not an option in a command
+/// line, as in `-p:80`.
+pub(super) fn is_well_known(name: &str) -> bool {
+    (is_built_in(name) && name.len() > 2)
+        || COMMON_FIELDS.contains(&name)
+        || is_account_field(name)
+        || is_file_field(name)
+        || is_address_field(name)
+}
+
+pub(super) fn is_account_field(name: &str) -> bool {
+    name == "account"
+        || name.ends_with("User")
+        || name.ends_with("UserName")
+        || Field::parse(name) == Field::Typed(TypedField::User)
+}
+
+/// Returns whether a field holds the path of a file, and never that of a directory.
+pub(super) fn is_file_field(name: &str) -> bool {
+    name.ends_with("Image")
+        || name.ends_with("ProcessName")
+        || matches!(name, "ImageLoaded" | "TargetFilename")
+}
+
+pub(super) fn is_address_field(name: &str) -> bool {
+    use TypedField::{DstHost, SrcHost};
+    let is_endpoint = matches!(
+        Field::parse(name),
+        Field::Typed(SrcHost | DstHost) | Field::RawFirst(SrcHost | DstHost)
+    );
+    is_endpoint || name == HOST || ADDRESS_FIELDS.contains(&name)
 }
 
 /// Returns whether `name`, taken from the list of an event's fields, selects that same field in a
@@ -41,7 +94,13 @@ pub fn is_plain_field(name: &str) -> bool {
 /// `id.orig_h`.
 pub(super) fn is_field_name(name: &str) -> bool {
     name.starts_with(|c: char| c.is_alphabetic() || matches!(c, '_' | '@'))
-        && name.chars().all(|c| c.is_alphanumeric() || matches!(c, '_' | '@' | '.' | '-'))
+        && leading_name(name) == name
+}
+
+/// Returns the start of `text` that has only the characters of a field's name.
+pub(super) fn leading_name(text: &str) -> &str {
+    let is_end = |c: char| !c.is_alphanumeric() && !matches!(c, '_' | '@' | '.' | '-');
+    text.split(is_end).next().unwrap_or_default()
 }
 
 /// Checks that a search can evaluate the field `name`.

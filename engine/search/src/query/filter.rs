@@ -201,7 +201,10 @@ fn evaluate_rows(
 }
 
 /// Evaluates the condition in three-valued logic, in which `None` is unknown.
-fn evaluate(condition: &Condition, term: &mut impl FnMut(usize) -> Option<bool>) -> Option<bool> {
+pub(super) fn evaluate(
+    condition: &Condition,
+    term: &mut impl FnMut(usize) -> Option<bool>,
+) -> Option<bool> {
     let (parts, decisive) = match condition {
         Condition::Term(index) => return term(*index),
         Condition::Not(inner) => return evaluate(inner, term).map(|holds| !holds),

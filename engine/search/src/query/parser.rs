@@ -2,14 +2,15 @@
 //!
 //! An example is `user:alice (dst_port:[1 TO 1024] OR "failed password")`. Each term becomes a
 //! Sigma test: a field, a modifier such as `|gte` (empty for equality), and values. In a *Sigma
-//! string*, `*` and `?` are wildcards, and `\\` is one backslash.
+//! string*, `*` and `?` are wildcards, and `\\` is one backslash. The parser reads only the
+//! [`canonical`] spelling.
 //!
 //! The `Grammar` trait supplies the precedence of `OR`, `AND` and `NOT` in `disjunction` and
 //! `unary`, and calls `primary` for each operand. A `Scope` holds the nesting depth and, after
 //! `field:`, the field to which bare values apply. Conditions refer to terms by their index.
 
 use super::fields::{ENDPOINTS, HOST, check_field, expand_shorthand, is_built_in, is_field_name};
-use super::{Column, Condition, Query, QueryError, Term};
+use super::{Column, Condition, Query, QueryError, Term, canonical};
 use domain::boolean::{Connective, Grammar, Scope};
 use rules::{LOG_HOST, RAW_RECORD};
 use serde_json::Value;
@@ -18,7 +19,6 @@ use std::net::IpAddr;
 const MAX_QUERY_BYTES: usize = 16 << 10;
 const MAX_TERMS: usize = 700;
 const MAX_DEPTH: usize = 16;
-const MAX_SYNTAX_HINTS: usize = 5;
 
 pub(super) type Result<T> = std::result::Result<T, QueryError>;
 
@@ -26,12 +26,12 @@ pub(super) fn invalid<T>(reason: impl Into<String>) -> Result<T> {
     Err(QueryError(reason.into()))
 }
 
-pub(super) fn parse(text: &str) -> Result<Query> {
-    if text.len() > MAX_QUERY_BYTES {
-        return invalid(format!("shorten the query to {} KiB", MAX_QUERY_BYTES >> 10));
-    }
+pub(super) fn parse(written: &str) -> Result<Query> {
+    check_length(written)?;
+    let text = canonical::rewrite(written)?;
+    check_length(&text)?;
 
-    let mut parser = Parser { rest: text, ..Parser::default() };
+    let mut parser = Parser { rest: &text, ..Parser::default() };
     let first = text.split('|').next().unwrap_or_default().trim();
     let condition = match first {
         "" | "*" => {
@@ -47,8 +47,29 @@ pub(super) fn parse(text: &str) -> Result<Query> {
         return invalid("a closing parenthesis has no opening one");
     }
 
-    let Parser { terms, optional_fields, has_extended_terms, hints, .. } = parser;
-    Ok(Query { terms, condition, pipeline, optional_fields, has_extended_terms, hints, filter })
+    let Parser { terms, optional_fields, has_extended_terms, .. } = parser;
+    Ok(Query { terms, condition, pipeline, optional_fields, has_extended_terms, filter, text })
+}
+
+fn check_length(text: &str) -> Result<()> {
+    if text.len() > MAX_QUERY_BYTES {
+        return invalid(format!("shorten the query to {} KiB", MAX_QUERY_BYTES >> 10));
+    }
+    Ok(())
+}
+
+pub(super) fn first_word(text: &str) -> &str {
+    let is_end = |c: char| c.is_whitespace() || matches!(c, '(' | ')' | '|' | '"');
+    text.trim_start().split(is_end).next().unwrap_or_default()
+}
+
+/// Returns the name in `name:`, unless the word is an address, a URL, an ARN or a Windows path.
+pub(super) fn field_prefix(word: &str) -> Option<&str> {
+    let (name, value) = word.split_once(':')?;
+    let is_text =
+        word.parse::<IpAddr>().is_ok() || value.starts_with("//") || word.starts_with("arn:aws");
+    let is_path = name.len() == 1 && value.starts_with('\\');
+    (is_field_name(name) && !is_text && !is_path).then_some(name)
 }
 
 pub(super) fn is_operator(word: &str) -> bool {
@@ -63,7 +84,6 @@ pub(super) struct Parser<'a> {
     pub optional_fields: Vec<String>,
     /// Whether any term has an operator such as `=`, or names `log_host`.
     pub has_extended_terms: bool,
-    pub hints: Vec<String>,
     pub regex_count: usize,
     /// Inside `where`: the columns that take the place of fields, and the one that each term tests.
     pub columns: Vec<Column>,
@@ -118,8 +138,7 @@ impl<'a> Parser<'a> {
     }
 
     pub fn peek_word(&self) -> &'a str {
-        let is_end = |c: char| c.is_whitespace() || matches!(c, '(' | ')' | '|' | '"');
-        self.rest.trim_start().split(is_end).next().unwrap_or_default()
+        first_word(self.rest)
     }
 
     fn accept_word(&mut self, expected: &str) -> bool {
@@ -137,17 +156,10 @@ impl<'a> Parser<'a> {
         true
     }
 
-    /// Consumes `name:`, unless the word is an IPv6 address, a URL, an ARN or a Windows path.
+    /// Consumes `name:`.
     fn field_name(&mut self) -> Option<&'a str> {
         let word = self.peek_word();
-        let (name, value) = word.split_once(':')?;
-        let is_text = word.parse::<IpAddr>().is_ok()
-            || value.starts_with("//")
-            || word.starts_with("arn:aws");
-        let is_path = name.len() == 1 && value.starts_with('\\');
-        if !is_field_name(name) || is_text || is_path {
-            return None;
-        }
+        let name = field_prefix(word)?;
         self.accept(&word[..=name.len()]).then_some(name)
     }
 
@@ -192,22 +204,14 @@ impl<'a> Parser<'a> {
     }
 
     fn word(&mut self) -> Result<Condition> {
-        let word = self.peek_word();
-        check_word(word)?;
+        check_word(self.peek_word())?;
         let pattern = self.pattern()?;
-
-        self.add_hint(exclusion_hint(word).or_else(|| list_hint(word, self.rest)));
-        self.add_hint(literal_wildcard_hint(&pattern));
         match pattern.parse() {
             Ok(address) => {
                 self.term(RAW_RECORD, "|re|i", vec![whole_address(address, &pattern).into()])
             }
             Err(_) => self.text(pattern),
         }
-    }
-
-    fn add_hint(&mut self, hint: Option<String>) {
-        self.hints.extend(hint.filter(|_| self.hints.len() < MAX_SYNTAX_HINTS));
     }
 
     /// Requires text anywhere in the record, also with the escapes of JSON.
@@ -240,8 +244,6 @@ impl<'a> Parser<'a> {
         if !is_quoted {
             check_value(field, &pattern)?;
         }
-
-        self.add_hint(literal_wildcard_hint(&pattern));
 
         if field == "account" {
             // Logs also write an account as `DOMAIN\name` and `name@domain`.
@@ -342,29 +344,6 @@ fn whole_address(address: IpAddr, text: &str) -> String {
     }
 }
 
-/// Warns of a path such as `C:\Windows\*`, whose last backslash makes the wildcard a literal.
-fn literal_wildcard_hint(pattern: &str) -> Option<String> {
-    let mut corrected = String::new();
-    let mut is_path = pattern.get(1..3) == Some(r":\") && pattern.get(3..4) != Some(r"\");
-    let mut chars = pattern.chars().peekable();
-    while let Some(c) = chars.next() {
-        corrected.push(c);
-        match chars.peek().filter(|_| c == '\\') {
-            Some('\\') => corrected.extend(chars.next()),
-            Some('*' | '?') => corrected.push('\\'),
-            // Someone who escapes on purpose also doubles the other backslashes.
-            Some(_) => is_path = true,
-            None => {}
-        }
-    }
-    (is_path && corrected != pattern).then(|| {
-        format!(
-            "In `{pattern}`, a backslash makes the `*` or `?` after it a literal character. \
-             For a wildcard, write `{corrected}`."
-        )
-    })
-}
-
 /// Rewrites a Sigma string so that it matches the same text inside a JSON string.
 fn with_json_escapes(pattern: &str) -> String {
     let mut escaped = String::new();
@@ -386,47 +365,15 @@ fn with_json_escapes(pattern: &str) -> String {
     escaped
 }
 
-/// Refuses the syntax of other query languages, which would match nothing as plain text.
+/// Refuses a malformed comparison with a built-in field, which would match nothing as plain text.
 fn check_word(word: &str) -> Result<()> {
-    let advice = match word.split_once(['=', '!', '<', '>', ':']) {
-        _ if word.contains(['“', '”']) => "use straight quotation marks",
-        Some((name, _)) if name.strip_prefix(['-', '!', '+']).is_some_and(is_built_in) => {
-            "use NOT to exclude"
-        }
-        Some((name, _)) if is_built_in(name) && !word.contains("://") => {
-            "write field=value, field!=value or field>number"
-        }
-        _ => return Ok(()),
-    };
-    invalid(format!("{word}: {advice}, or put it in quotes to search for this text"))
-}
-
-/// Warns of a word such as `-EventID:1`. It is valid, because command lines have such text.
-fn exclusion_hint(word: &str) -> Option<String> {
-    let term = word.strip_prefix(['-', '!'])?;
-    let (field, value) = term.split_once([':', '='])?;
-    // A value in quotes or parentheses is not part of the word.
-    let rest = if value.is_empty() { "VALUE" } else { "" };
-    is_field_name(field).then(|| {
-        format!("`{word}` is searched as text. To exclude a value, write `NOT {term}{rest}`.")
-    })
-}
-
-/// Warns of a list such as `EventID IN (1, 3)`. `rest` is the query after `field`.
-fn list_hint(field: &str, rest: &str) -> Option<String> {
-    let (operator, _) = rest.split_once('(')?;
-    let operator = operator.split_whitespace().collect::<Vec<_>>().join(" ");
-    let negation = match operator.to_ascii_lowercase().as_str() {
-        "in" | "in~" => "",
-        "not in" | "!in" | "!in~" => "NOT ",
-        _ => return None,
-    };
-    is_field_name(field).then(|| {
-        format!(
-            "`{field} {operator} (a, b)` is searched as text. \
-             For a list of values, write `{negation}{field}:(a OR b)`."
-        )
-    })
+    match word.split_once(['=', '!', '<', '>', ':']) {
+        Some((name, _)) if is_built_in(name) && !word.contains("://") => invalid(format!(
+            "{word}: write field=value, field!=value or field>number, or put it in quotes to \
+             search for this text"
+        )),
+        _ => Ok(()),
+    }
 }
 
 /// Refuses an unquoted value that is probably a mistake, and would silently match nothing.

@@ -8,7 +8,7 @@ use axum::extract::Path;
 use axum::http::StatusCode;
 use coordination::control_log::limits::{MAX_FLAG_BYTES, MAX_NAME_BYTES};
 use coordination::flags::Flag;
-use search::{Search, SearchRequest};
+use search::{Query, Search, SearchRequest};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -38,6 +38,10 @@ pub struct SavedSearch {
     pub since: Option<String>,
     /// The end of the search, in the same form.
     pub until: Option<String>,
+    /// Set if the query no longer finds what it did when it was saved. Saving it again clears this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(read_only)]
+    pub warning: Option<String>,
 }
 
 impl SavedSearch {
@@ -58,12 +62,32 @@ fn search_flag(name: &str) -> Flag<SavedSearch> {
 impl ApiState {
     /// Returns the saved searches by name.
     pub fn saved_searches(&self) -> Result<BTreeMap<String, SavedSearch>, Problem> {
-        self.control.read(|log| {
+        let mut all: BTreeMap<String, SavedSearch> = self.control.read(|log| {
             let searches = log.settings().flags().keys().filter_map(|flag| {
                 let name = flag.strip_prefix(FLAG_PREFIX)?;
                 Some((name.to_owned(), search_flag(name).get(log)?))
             });
             searches.collect()
+        })?;
+
+        for search in all.values_mut() {
+            let error = Query::parse_stored(&search.query).err();
+            search.warning = error.map(|error| format!("check it and save it again: {error}"));
+        }
+        Ok(all)
+    }
+
+    /// Returns a warning that names the saved searches whose meaning has changed.
+    pub(super) fn search_warning(&self) -> Option<String> {
+        let all = self.saved_searches().ok()?;
+        let changed = all.iter().filter(|(_, search)| search.warning.is_some());
+        let names = Vec::from_iter(changed.map(|(name, _)| format!("{name:?}")));
+        (!names.is_empty()).then(|| {
+            format!(
+                "an earlier release misread these saved searches: {}; check them on the Events \
+                 page, and save them again",
+                names.join(", ")
+            )
         })
     }
 }
@@ -83,7 +107,7 @@ async fn saved_searches(api: SharedState) -> Result<Json<BTreeMap<String, SavedS
 
 /// Save a search
 ///
-/// It replaces a search of the same name.
+/// It replaces a search of the same name. The query is stored in its canonical spelling.
 #[utoipa::path(
     put,
     path = "/api/v1/searches/{name}",
@@ -106,7 +130,8 @@ async fn save_search(
         let limit = MAX_SEARCH_NAME_BYTES;
         return Err(Problem::invalid(format!("a name must have 1 to {limit} bytes of plain text")));
     }
-    Search::new(&search.to_request(), api.wall()).map_err(Problem::invalid)?;
+    let checked = Search::new(&search.to_request(), api.wall()).map_err(Problem::invalid)?;
+    let search = SavedSearch { query: checked.query.text().to_owned(), warning: None, ..search };
 
     let value = json!(search).to_string();
     if let excess @ 1.. = value.len().saturating_sub(MAX_FLAG_BYTES) {

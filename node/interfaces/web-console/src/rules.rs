@@ -262,6 +262,7 @@ fn tags(rule: &Rule) -> Html {
     html! {
         @if !rule.enabled { " " span.tag.rule-off { (icon("off", "")) "Disabled" } }
         @if rule.edited { " " span.tag { "Edited" } }
+        @if rule.warning.is_some() { " " span.tag { "Needs review" } }
         @if rule.building_block { " " span.tag { "Building block" } }
         @if rule.source != BUILT_IN { " " span.tag { (visible(&rule.source)) } }
     }

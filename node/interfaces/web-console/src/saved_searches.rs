@@ -32,6 +32,9 @@ pub fn panel(api: &Console, request: &PageRequest, current: Option<&SearchReques
                                     aria-label={ "Delete " (visible(name)) } { "Delete" }
                             }
                         }
+                        @if let Some(warning) = &search.warning {
+                            li.say.warn { span { (visible(name)) ": " (visible(warning)) } }
+                        }
                     }
                 }
             }

@@ -29,10 +29,15 @@ pub async fn search(
     address: &str,
     request: &SearchRequest,
 ) -> Result<SearchResponse, Error> {
-    let is_extended = || Query::parse(&request.query).is_ok_and(|query| query.is_extended());
+    // The node reports the errors of a query. It may be older, so it gets the canonical text.
+    let query = Query::parse(&request.query);
+    let text = query.as_ref().map_or(request.query.as_str(), Query::text).to_owned();
+    let request = &SearchRequest { query: text, ..request.clone() };
+    let is_extended = query.is_ok_and(|query| query.is_extended());
+
     let job = Job::ExtendedSearch { request: request.clone(), all_fields: request.all_fields };
     let response = match run(transport, address, job).await {
-        Err(Error::Unsupported(_)) if !is_extended() => {
+        Err(Error::Unsupported(_)) if !is_extended => {
             run(transport, address, Job::Search(request.clone())).await?
         }
         result => result?,

@@ -129,7 +129,7 @@ impl Archive {
             Search::new(request, self.deps.clock.wall()).map_err(|error| error.to_string())?;
         let mut plan = self.plan(search.goal.range).await;
 
-        let selection = Selection::Query(request.query.clone());
+        let selection = Selection::Query(search.query.text().to_owned());
         let found = self.execute(&mut plan, &selection, &search.goal, deadline).await;
         // The records of a removed site can still be searched.
         if let Some(site) = &request.site
@@ -421,7 +421,7 @@ fn compile(selection: Selection, rules: &Arc<RuleSet>) -> Result<Selector> {
         }
     };
 
-    let filter = Query::parse(&text).and_then(|query| Filter::compile(&query));
+    let filter = Query::parse_stored(&text).and_then(|query| Filter::compile(&query));
     filter.map(Selector::Filter).map_err(|error| error.to_string())
 }
 

@@ -39,6 +39,9 @@ pub struct Rule {
     pub building_block: bool,
     pub edited: bool,
     pub revision: String,
+    /// Set if the rule was saved from a search, and does not do what that search means.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warning: Option<String>,
     #[serde(skip)]
     pub yaml: String,
     /// The text in the rule's source, without any edit.
@@ -127,6 +130,7 @@ impl Rule {
             attack.partition(|tag| tag.contains(|c: char| c.is_ascii_digit()));
         let is_technique = |tag: &&str| tag.starts_with('t') && !tag.starts_with("ta");
         let previous = RENAMED.iter().filter(|(_, new)| *new == title).map(|(old, _)| *old);
+        let mistake = description.and_then(|text| search::check_saved_rule(text).err());
 
         Self {
             id: id.unwrap_or(title).into(),
@@ -142,6 +146,7 @@ impl Rule {
                 Some(Level::Informational) | None => Severity::Informational,
             },
             technique: numbered.into_iter().find(is_technique).map(str::to_uppercase),
+            warning: mistake.map(|error| format!("Check the search of this rule: {error}")),
             tactics: tactics.iter().map(|tag| tag.replace('_', "-")).collect(),
             ..self
         }

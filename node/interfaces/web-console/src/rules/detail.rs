@@ -73,6 +73,7 @@ fn head(rule: &Rule, can_edit: bool) -> Html {
                 p.path { a href="/rules" { "Rules" } " / " (visible(&rule.id)) }
                 h1 { (badge(rule.level)) " " (visible(&rule.title)) }
                 p.lede { (visible(&rule.description.replace('\n', " "))) }
+                @if let Some(warning) = &rule.warning { p.say.warn { span { (visible(warning)) } } }
             }
             form.acts method="post" action="/do/rule" {
                 (identity(rule, &rule.revision))

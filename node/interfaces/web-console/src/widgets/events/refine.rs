@@ -22,7 +22,8 @@ impl Listing {
             Self { filter: query.filter().to_owned(), commands: Vec::new(), columns: Vec::new() };
         if !query.is_aggregation() {
             // Commands on events have no quoted text, so every bar separates two of them.
-            let commands = text.trim_start().strip_prefix(query.filter())?.split('|').skip(1);
+            let commands =
+                query.text().trim_start().strip_prefix(query.filter())?.split('|').skip(1);
             listing.commands.extend(commands.map(|command| command.trim().to_owned()));
             listing.columns.extend(query.columns().iter().map(|column| column.name.clone()));
             listing.remove_command("table");
