@@ -9,6 +9,7 @@
 
 mod assessed;
 mod event_names;
+mod misreadings;
 mod parser;
 mod values;
 

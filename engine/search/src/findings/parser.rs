@@ -9,6 +9,7 @@
 
 use super::assessed::{AssessmentTest, admit_unassessed};
 use super::event_names::{canonical, ports};
+use super::misreadings::{check_operator, check_value};
 use super::values::address_of;
 use super::{Condition, Field, Query, Test, contains};
 use coordination::findings::TriageStatus;
@@ -139,7 +140,22 @@ fn next_word<'a>(rest: &mut &'a str) -> Result<Word<'a>, String> {
 impl Query {
     /// Parses a search. `last:` counts back from `now`.
     pub fn parse(text: &str, now: Timestamp) -> Result<Self, QueryError> {
-        let mut parser = Parser { rest: text.trim_start(), now, tests: Vec::new(), words: 0 };
+        Self::check_meaning(text)?;
+        Self::parse_stored(text, now)
+    }
+
+    /// Refuses a search that would not select what its author means, such as one for a directory.
+    pub fn check_meaning(text: &str) -> Result<(), QueryError> {
+        let mut parser = Parser::new(text, Timestamp::default());
+        // The misreading often causes an error further on, which explains less.
+        let _ = parser.disjunction(Scope::default());
+        parser.misreading.map_or(Ok(()), |problem| Err(QueryError { problem }))
+    }
+
+    /// Parses a search without [checking its meaning](Self::check_meaning). A notification channel
+    /// or an automatic response that already has such a search must not stop working.
+    pub fn parse_stored(text: &str, now: Timestamp) -> Result<Self, QueryError> {
+        let mut parser = Parser::new(text, now);
         if parser.rest.is_empty() {
             return Ok(Self::default());
         }
@@ -161,13 +177,17 @@ impl Query {
 
     /// Parses a search that is applied to each finding as it changes, without its incident.
     pub fn parse_standing(text: &str, now: Timestamp) -> Result<Self, QueryError> {
-        let query = Self::parse(text, now)?;
-        if query.needs_incidents() {
+        Self::parse(text, now)?.into_standing()
+    }
+
+    /// Refuses a search that needs the incident of a finding.
+    pub fn into_standing(self) -> Result<Self, QueryError> {
+        if self.needs_incidents() {
             let problem = "Assignees and incident IDs can only be used in lists, and so can tags, \
                 chains, relevance and noise, unless you subscribe to incidents";
             return Err(QueryError { problem: problem.into() });
         }
-        Ok(query)
+        Ok(self)
     }
 }
 
@@ -178,6 +198,8 @@ struct Parser<'a> {
     now: Timestamp,
     tests: Vec<Test>,
     words: usize,
+    /// What to write instead of the first word that does not select what it seems to.
+    misreading: Option<String>,
 }
 
 impl Grammar for Parser<'_> {
@@ -226,6 +248,7 @@ impl Grammar for Parser<'_> {
                 None => return Err(format!("Put text with a `(` in quotes: {}", shown(start))),
             }
         } else {
+            self.note_misreading(&word, field, &start[word.plain.len()..]);
             self.add_word(word_tests(&word, field, self.now)?)?
         };
 
@@ -234,7 +257,22 @@ impl Grammar for Parser<'_> {
     }
 }
 
-impl Parser<'_> {
+impl<'a> Parser<'a> {
+    fn new(text: &'a str, now: Timestamp) -> Self {
+        Self { rest: text.trim_start(), now, tests: Vec::new(), words: 0, misreading: None }
+    }
+
+    /// `field` is that of an enclosing group, and `rest` follows the word's unquoted part.
+    fn note_misreading(&mut self, word: &Word<'_>, field: &str, rest: &str) {
+        let plain = word.plain.strip_prefix('-').unwrap_or(word.plain);
+        let (name, value) = split_field(word, plain).unwrap_or((field, plain));
+        let value = word.quoted.as_deref().unwrap_or(value);
+
+        let checked = check_value(&canonical(name), value, word.quoted.is_some());
+        let problem = checked.and_then(|()| check_operator(plain, rest)).err();
+        self.misreading = self.misreading.take().or(problem);
+    }
+
     fn is_at(&self, operator: &str) -> bool {
         let word = self.rest.split(|c: char| "()".contains(c) || c.is_whitespace()).next();
         word.is_some_and(|word| word.eq_ignore_ascii_case(operator))
@@ -340,12 +378,17 @@ impl Parser<'_> {
     }
 }
 
+/// Splits `plain`, the unquoted part of a word without its `-`, into a field and a value.
+fn split_field<'a>(word: &Word<'_>, plain: &'a str) -> Option<(&'a str, &'a str)> {
+    plain.split_once(':').filter(|_| word.quoted.is_some() || !is_literal(plain))
+}
+
 /// Returns the tests of a word, one of which must pass.
 ///
 /// `field` is that of an enclosing `field:(..)`, or empty. The word's own field replaces it.
 fn word_tests(word: &Word<'_>, field: &str, now: Timestamp) -> Result<Vec<Test>, String> {
     let plain = word.plain.strip_prefix('-').unwrap_or(word.plain);
-    let split = plain.split_once(':').filter(|_| word.quoted.is_some() || !is_literal(plain));
+    let split = split_field(word, plain);
     let (name, value) = split.unwrap_or((field, plain));
     if split.is_some() && (name.is_empty() || (word.quoted.is_some() && !value.is_empty())) {
         return Err(format!("{} is not a field", shown(plain)));

@@ -84,7 +84,14 @@ impl ChannelFilter {
     /// Parses the search. `last:` counts back from `now`.
     pub fn search(&self, now: Timestamp) -> Result<Query, QueryError> {
         let text = self.query.as_deref().unwrap_or_default();
-        if self.incidents { Query::parse(text, now) } else { Query::parse_standing(text, now) }
+        let query = Query::parse_stored(text, now)?;
+        if self.incidents { Ok(query) } else { query.into_standing() }
+    }
+
+    /// Refuses a search that would not select what its author means.
+    pub(crate) fn check_meaning(&self) -> Result<(), SettingsError> {
+        let text = self.query.as_deref().unwrap_or_default();
+        Query::check_meaning(text).map_err(SettingsError::Query)
     }
 
     /// Returns the feature without which a member would misread the filter.

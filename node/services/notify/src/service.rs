@@ -28,8 +28,10 @@ use pipeline::adapters::documents::{
 use std::sync::Arc;
 
 impl Notifier {
-    /// Refuses settings that some member cannot read, or that this tenant may not use.
+    /// Refuses settings that some member cannot read or would misread, or that this tenant may not
+    /// use.
     pub fn check_channel(&self, config: &ChannelConfig) -> Result<(), DocumentRejection> {
+        config.spec.filter.check_meaning().map_err(DocumentRejection::invalid)?;
         if !config.spec.required_features().all(|feature| self.deps.view.supports(feature)) {
             return Err(DocumentRejection::ChannelNeedsUpgrade);
         }

@@ -44,7 +44,10 @@ impl ResponseService {
             .iter()
             .filter(is_unattended)
             .flat_map(|active| with_callees(&active.playbook, playbooks));
-        *lock(&self.advisories) = shell_text_warnings(config, unattended);
+        let mut warnings = shell_text_warnings(config, unattended);
+        warnings
+            .extend(config.check_queries().err().map(|error| format!("response.toml: {error}")));
+        *lock(&self.advisories) = warnings;
     }
 }
 

@@ -227,6 +227,11 @@ impl ResponseConfig {
         Ok(())
     }
 
+    /// Checks the meaning of the rules' searches, which a stored configuration need not pass.
+    pub(crate) fn check_queries(&self) -> Result<(), Error> {
+        self.automatic.iter().try_for_each(AutomaticRule::check_meaning)
+    }
+
     pub(crate) fn is_safe_for_text(&self, active: &ActivePlaybook, id: &Id) -> bool {
         let name = active.playbook.workflow.get(id).map(|step| &step.name);
         let mut declared = self.safe_for_text.iter().filter(|safe| safe.playbook == *active.name);
@@ -327,7 +332,13 @@ impl AutomaticRule {
     /// Parses the rule's search, whose relative times count from `now`.
     pub(crate) fn query(&self, now: Timestamp) -> Result<Query, Error> {
         let Some(text) = &self.query else { return Ok(Query::default()) };
-        Query::parse(text, now).map_err(|error| Error::Query { text: text.clone(), error })
+        Query::parse_stored(text, now).map_err(|error| Error::Query { text: text.clone(), error })
+    }
+
+    /// Refuses a search that would not select what its author means.
+    fn check_meaning(&self) -> Result<(), Error> {
+        let Some(text) = &self.query else { return Ok(()) };
+        Query::check_meaning(text).map_err(|error| Error::Query { text: text.clone(), error })
     }
 
     fn check_incident_filter(&self) -> Result<(), Error> {

@@ -312,6 +312,7 @@ impl DocumentOwner for ResponseService {
     ) -> BoxFuture<'a, Result<(), DocumentRejection>> {
         Box::pin(async move {
             let config = ResponseConfig::parse(text).map_err(DocumentRejection::invalid)?;
+            config.check_queries().map_err(DocumentRejection::invalid)?;
             if let Some(setting) = config.newest_setting()
                 && !self.deps.control_log.supports(Feature::ResponseSettings)
             {
