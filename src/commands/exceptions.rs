@@ -3,17 +3,19 @@
 use crate::backend::{Backend, BackendArgs};
 use crate::paths;
 use crate::prompt::{Output, OutputArgs, emit, print};
-use admin::{ClusterClient, ExceptionPreview, ExceptionStatus, FindingSource, Gathered, now};
+use admin::rules::{RuleCatalog, RuleStore};
+use admin::{
+    ExceptionPreview, ExceptionStatus, FindingSource, Gathered, check_conditions, now,
+    validate_exception,
+};
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
-use domain::exception::{Exception, MODELS, SuppressionCounts};
+use domain::exception::{Exception, SuppressionCounts};
 use domain::{Text, Timestamp};
-use indicators::RULE_ID_PREFIX;
-use pipeline::adapters::documents::LISTS;
+use pipeline::adapters::documents::{LISTS, RULES};
 use pipeline::findings::parse_finding_id;
 use rules::RuleSet;
-use rules::pack::current_title;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use formatting::{number, plural, time, visible};
 
@@ -87,7 +89,7 @@ pub struct AddArgs {
     #[arg(long, value_name = "RULE")]
     rule: Vec<Text>,
     /// Condition on any of the event's fields, as in `watchfire search`
-    #[arg(long, value_name = "QUERY")]
+    #[arg(long, value_name = "QUERY", allow_hyphen_values = true)]
     filter: Option<Text>,
     /// Propose the narrowest exception that would have suppressed this finding; with --reason, add
     /// it
@@ -165,76 +167,112 @@ pub async fn add_for_finding(finding: &str, backend: BackendArgs) -> Result<()> 
     add(&args).await
 }
 
-/// Builds the exception from the options, taking its scope from the finding if one is named.
-async fn build_exception(args: &AddArgs, findings: &FindingSource) -> Result<Exception> {
-    let scope = match &args.finding {
-        Some(id) => {
-            let record = findings.get(&parse_finding_id(id)?).await?.record;
-            findings.exception_for(&record).await?
+/// Builds the exception from the options, or the one or more that suppress the named finding.
+async fn build_exceptions(
+    args: &AddArgs,
+    findings: &FindingSource,
+    backend: &Backend,
+) -> Result<Vec<Exception>> {
+    let scopes = if let Some(id) = &args.finding {
+        let record = findings.get(&parse_finding_id(id)?).await?.record;
+        let proposed = findings.exceptions_for(&record, args.filter.clone()).await?;
+
+        let stored = findings.examples(record.id).await?.found.len() as u64;
+        let has_own_filter = args.filter.is_none() && proposed[0].filter.is_some();
+        if has_own_filter && stored < record.verdicts() {
+            eprintln!(
+                "watchfire: the filter covers the {} stored of {} events; others that differ are \
+                 reported again, unless you widen it with --filter",
+                number(stored),
+                number(record.verdicts())
+            );
         }
-        None => Exception {
+        proposed
+    } else {
+        let given = check_conditions(Exception {
             host: args.host.clone(),
             account: args.account.clone(),
             address: args.address.clone(),
             rules: args.rule.iter().cloned().collect(),
+            filter: args.filter.clone(),
             ..Exception::default()
-        },
+        })?;
+        check_rules(findings, backend, &given).await?;
+        vec![given]
     };
 
     let added = now();
-    Ok(Exception {
+    let complete = |scope| Exception {
         reason: args.reason.clone().unwrap_or_default(),
         by: platform::process::variable("USER").unwrap_or_default().into(),
         added,
         until: args.until.unwrap_or_else(|| added.plus_secs(args.length)),
-        filter: args.filter.clone().or_else(|| scope.filter.clone()),
         ..scope
-    })
+    };
+    Ok(scopes.into_iter().map(complete).collect())
 }
 
 async fn add(args: &AddArgs) -> Result<()> {
     let (findings, backend) = args.place.open(args.finding.as_deref()).await?;
-    let exception = build_exception(args, &findings).await?;
-    let effect = findings.preview_exception(&with_titles(&exception)).await?;
-    let id = exception.id().to_string();
-    let scope = exception.scope();
+    let all = build_exceptions(args, &findings, &backend).await?;
 
     let is_proposal = args.reason.is_none();
     if !is_proposal {
-        findings.add_exception(exception.clone()).await?;
+        // An invalid one must not leave the others added.
+        let valid = all.iter().cloned().map(validate_exception).collect::<Result<Vec<_>, _>>()?;
+        for exception in valid {
+            findings.add_exception(exception).await?;
+        }
         backend.report_change();
-        warn_unknown_rules(&findings, &backend, &exception).await?;
     }
 
     let outcome = if is_proposal { "proposed" } else { "added" };
+    let mut values = Vec::new();
+    let mut text = String::new();
+    for exception in &all {
+        let effect = findings.preview_exception(&with_titles(exception)).await?;
+        values.push(outcome_json(outcome, exception, &effect));
+        text += &outcome_text(outcome, exception, &effect);
+    }
+
+    if is_proposal && args.filter.is_some() {
+        text += "to add it, repeat the command with --reason TEXT\n";
+    } else if is_proposal && let Some(finding) = &args.finding {
+        let place = backend_option(&backend);
+        text += &format!(
+            "to add it: watchfire exceptions add --finding {finding} --reason TEXT{place}\n"
+        );
+    }
+
+    let mut value = values.remove(0);
+    if !values.is_empty() {
+        value["further"] = values.into();
+    }
+    emit(args.place.printed.output, &value, || text.trim_end().to_owned())
+}
+
+fn outcome_json(outcome: &str, exception: &Exception, effect: &ExceptionPreview) -> Value {
     let hidden: Vec<_> = effect.hidden.iter().map(|finding| finding.id.to_string()).collect();
-    let value = json!({
-        outcome: id,
+    json!({
+        outcome: exception.id().to_string(),
         "exception": exception,
         "would_have_hidden": hidden,
         "of_findings": effect.scanned,
-    });
-    emit(args.place.printed.output, &value, || {
-        let until = time(exception.until);
-        let mut text = format!("{outcome}: {}\n  until {until}, id {id}\n", visible(&scope));
-        text += &if exception.filter.is_some() {
-            "  `watchfire search` with the same filter shows the events that it covers\n".to_owned()
-        } else if exception.uses_context() {
-            "  conditions on context have no preview\n".to_owned()
-        } else {
-            describe_effect(&effect)
-        };
-
-        if is_proposal && exception.filter.is_some() {
-            text += "to add it, repeat the command with --reason TEXT\n";
-        } else if is_proposal && let Some(finding) = &args.finding {
-            let place = backend_option(&backend);
-            text += &format!(
-                "to add it: watchfire exceptions add --finding {finding} --reason TEXT{place}\n"
-            );
-        }
-        text.trim_end().to_owned()
     })
+}
+
+fn outcome_text(outcome: &str, exception: &Exception, effect: &ExceptionPreview) -> String {
+    let preview = if exception.filter.is_some() {
+        "  `watchfire search` with the same filter shows the events that it covers\n".to_owned()
+    } else if exception.uses_context() {
+        "  conditions on context have no preview\n".to_owned()
+    } else {
+        describe_effect(effect)
+    };
+
+    let scope = visible(&exception.scope());
+    let until = time(exception.until);
+    format!("{outcome}: {scope}\n  until {until}, id {}\n{preview}", exception.id())
 }
 
 /// Returns the option that selects a backend, with a leading space.
@@ -276,53 +314,30 @@ fn with_titles(exception: &Exception) -> Exception {
     extended
 }
 
-/// Warns about rule names that match no built-in rule, indicator list or finding, since a
-/// misspelled name suppresses nothing.
-async fn warn_unknown_rules(
+/// Refuses an exception for a rule that does not exist, which would suppress nothing.
+async fn check_rules(
     findings: &FindingSource,
     backend: &Backend,
     exception: &Exception,
 ) -> Result<()> {
-    let shipped = RuleSet::built_in();
-    for rule in exception.rules.iter().filter(|rule| *rule != MODELS) {
-        if let Some(name) = rule.strip_prefix(RULE_ID_PREFIX)
-            && has_indicator_list(backend, name).await?
-        {
-            continue;
-        }
-
-        let matches_name = |name: &str| name.eq_ignore_ascii_case(current_title(rule));
-        let mut known =
-            shipped.rules().any(|builtin| matches_name(builtin.id) || matches_name(builtin.title));
-        if !known {
-            // An exception without conditions matches everything, so its preview lists the recent
-            // findings.
-            let anywhere =
-                Exception { until: Timestamp::from_micros(i64::MAX), ..Default::default() };
-            let all = findings.preview_exception(&anywhere).await?.hidden;
-            known = all
-                .iter()
-                .any(|finding| finding.rules.counts.keys().any(|title| matches_name(title)));
-        }
-        if !known {
-            eprintln!(
-                "watchfire: rule {rule:?} is not built in and appears in no finding; check its \
-                 name"
-            );
-        }
+    let mut names = exception.rules.clone();
+    if names.is_empty() {
+        return Ok(());
     }
-    Ok(())
-}
 
-async fn has_indicator_list(backend: &Backend, name: &str) -> Result<bool> {
-    let document = format!("{LISTS}{name}.jsonl");
-    match backend {
-        Backend::Local(dir) => Ok(host::paths::state_dir(dir.clone()).join(document).exists()),
-        Backend::Cluster(config) => {
-            let documents = ClusterClient::open(config)?.documents().await?;
-            Ok(documents.contains_key(&document))
-        }
+    let mut added = RuleStore::default();
+    if let Backend::Local(dir) = backend {
+        let state = host::paths::state_dir(dir.clone());
+        let is_list =
+            |name: &str| name.starts_with(LISTS) && state.join(format!("{name}.jsonl")).exists();
+        names.retain(|name| !is_list(name));
+        added = RuleStore::open(dir.clone())?;
+    } else if let Some(cluster) = findings.cluster()
+        && let Some(document) = cluster.documents().await?.get(RULES)
+    {
+        added = RuleStore::from_json(&cluster.document(document).await?)?;
     }
+    Ok(findings.check_rules(&names, &RuleCatalog::new(added, None)).await?)
 }
 
 async fn list(args: &ExceptionStoreArgs) -> Result<()> {
@@ -342,7 +357,7 @@ async fn list(args: &ExceptionStoreArgs) -> Result<()> {
 }
 
 fn format_exception(status: &ExceptionStatus) -> String {
-    let ExceptionStatus { id, scope, exception, is_over, hidden } = status;
+    let ExceptionStatus { id, scope, exception, is_over, inactive, hidden } = status;
     let SuppressionCounts { verdicts, partly, last } = *hidden;
     let ends = if *is_over { "expired" } else { "until" };
     let all = plural(verdicts, "event", "events");
@@ -357,12 +372,14 @@ fn format_exception(status: &ExceptionStatus) -> String {
     let last =
         if verdicts + partly > 0 { format!(", last match {}", time(last)) } else { String::new() };
     let by = if exception.by.is_empty() { String::new() } else { format!(", by {}", exception.by) };
+    let warning = inactive.as_ref().map(|advice| format!("  INACTIVE; {}\n", visible(advice)));
 
     format!(
-        "{id}  {}\n  {}{}\n  {ends} {}; {summary}{last}\n",
+        "{id}  {}\n  {}{}\n  {ends} {}; {summary}{last}\n{}",
         visible(scope),
         visible(&exception.reason),
         visible(&by),
-        time(exception.until)
+        time(exception.until),
+        warning.unwrap_or_default()
     )
 }

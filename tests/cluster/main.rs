@@ -36,6 +36,7 @@ mod evidence;
 mod exit_codes;
 mod federation;
 mod field_names;
+mod filters;
 mod finding_forecast;
 mod floods;
 mod incident_pages;

@@ -1,6 +1,6 @@
 //! Tests of the `exceptions` and `indicators` commands.
 
-use crate::support::command::{json, output, run};
+use crate::support::command::{json, output, try_run};
 use crate::support::conn::{Conn, SCAN_EVERY};
 
 #[test]
@@ -54,6 +54,49 @@ fn proposed_exception_covers_only_the_same_actor_and_object() {
     assert_eq!(findings_when_adding("helpdesk", 1105), 1);
 }
 
+const DATABASE_PARSER: &str = r"
+name: db
+description: The audit log of a database.
+logsource: {product: db, service: audit}
+reader: regex
+contains: ['[db]']
+patterns: ['^(?<stamp>\S+) \[db\] (?<account>\S+) (?<client>\S+) (?<text>\S+)']
+map: {time: stamp, user: account, src_ip: client}
+events: [{class: api, map: {api.operation: text}}]
+";
+
+const EXPORT_RULE: &str = "
+title: Database export
+level: high
+logsource: {product: db, service: audit}
+detection: {selection: {api.operation: export}, condition: selection}
+";
+
+#[test]
+fn proposed_exception_for_an_account_covers_only_its_addresses() {
+    for known in [&["10.0.1.30"][..], &["10.0.1.30", "10.0.1.31"]] {
+        let dir = tempfile::tempdir().unwrap();
+        let dir = dir.path();
+        std::fs::write(dir.join("db.yml"), DATABASE_PARSER).unwrap();
+        std::fs::write(dir.join("rule.yml"), EXPORT_RULE).unwrap();
+        let findings_for = |addresses: &[&str]| {
+            let line = |address| format!("2026-01-05T08:00:00Z [db] backup {address} export\n");
+            std::fs::write(dir.join("db.log"), String::from_iter(addresses.iter().map(line)))
+                .unwrap();
+            let detect = ["detect", "--json", "--parsers=db.yml", "--rules=rule.yml", "db.log"];
+            json(dir, &detect)["findings"].as_u64().unwrap()
+        };
+        assert_eq!(findings_for(known), 1);
+
+        let listed = json(dir, &["findings", "list", "--state", "--output", "json"]);
+        let id = listed["threats"][0]["id"].as_str().unwrap();
+        output(dir, &["exceptions", "add", "--finding", id, "--reason", "the nightly backup"]);
+
+        assert_eq!(findings_for(known), 0);
+        assert_eq!(findings_for(&["203.0.113.99"]), 1);
+    }
+}
+
 #[test]
 fn stored_indicator_list_is_used_by_detect() {
     let dir = tempfile::tempdir().unwrap();
@@ -74,13 +117,8 @@ fn stored_indicator_list_is_used_by_detect() {
     assert_eq!(found(&[]), 0);
     assert_eq!(found(&["--indicators", "feed.csv"]), 1);
 
-    let warns = || {
-        let arguments = ["exceptions", "add", "--rule", "indicators/later", "--reason", "test"];
-        let added = run(dir, &arguments);
-        assert!(added.status.success(), "{added:?}");
-        String::from_utf8_lossy(&added.stderr).contains("check its name")
-    };
-    assert!(warns());
+    let add = ["exceptions", "add", "--rule", "indicators/later", "--reason", "test"];
+    assert!(try_run(dir, &add).unwrap_err().contains("there is no rule"));
     output(dir, &["indicators", "add", "later", "feed.csv"]);
-    assert!(!warns());
+    output(dir, &add);
 }

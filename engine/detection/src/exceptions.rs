@@ -61,7 +61,11 @@ impl HostPattern {
 
     fn matches(&self, host: &Host) -> bool {
         match (self, host) {
-            (Self::Name(name), Host::Name(host)) => name.eq_ignore_ascii_case(host),
+            // Findings and incidents show a host without its domain.
+            (Self::Name(name), Host::Name(host)) => {
+                let short = host.split('.').next().unwrap_or_default();
+                name.eq_ignore_ascii_case(host) || name.eq_ignore_ascii_case(short)
+            }
             (Self::Net(net), Host::Ip(address)) => net.contains(address),
             _ => false,
         }

@@ -35,7 +35,7 @@ pub use collector::{Collector, Goal, Rank};
 pub use coverage::{Coverage, source_key};
 pub use error::QueryError;
 pub use event::FoundEvent;
-pub use exceptions::{compile_exceptions, exception_filter};
+pub use exceptions::{canonical_filter, compile_exceptions, why_inactive};
 pub use hints::FieldCensus;
 pub use plan::Search;
 pub use query::filter::{Filter, Operand, Predicate};

@@ -28,6 +28,7 @@ use report::model::{
     OutputPaths, OverloadReport, QuarantineExample, RunReport, RunState, Scorer, SourceReport,
     SuppressionReport, TimelineBucket, VerdictCounts,
 };
+use search::why_inactive;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -263,7 +264,10 @@ fn suppression_report(tally: &Tally, exceptions: &Exceptions) -> SuppressionRepo
             partly: hidden.partly,
         })
     });
-    SuppressionReport { verdicts: tally.hidden_verdicts, by: by.collect() }
+
+    let inactive = exceptions.all().filter(|(_, exception)| why_inactive(exception).is_some());
+    let inactive = inactive.map(|(id, _)| id.to_string()).collect();
+    SuppressionReport { verdicts: tally.hidden_verdicts, by: by.collect(), inactive }
 }
 
 /// Converts the tally's buckets, of which bucket `n` starts `n * seconds` after the Unix epoch.

@@ -1,12 +1,13 @@
 //! Proposes an exception for a finding, and tests whether an exception would suppress a finding.
 //!
 //! A finding's *targets* are texts that name what its events were aimed at, such as an account or
-//! `host:port/proto`. Its *peers* are the addresses among them.
+//! `host:port/proto`. Its *peers* are the addresses among them, and those from which its API calls
+//! came.
 
 use super::{HostPattern, covers_rule};
 use domain::entity::Entity;
 use domain::exception::{Exception, MODELS};
-use domain::targets::{target_account, target_host};
+use domain::targets::{target_account, target_call, target_host};
 use domain::{Finding, Host, Text};
 use std::collections::BTreeSet;
 
@@ -32,11 +33,18 @@ pub fn propose(finding: &Finding) -> Exception {
     Exception { host, account, address: sole_peer(finding), rules, ..Exception::default() }
 }
 
+fn peer(target: &str) -> Option<Host> {
+    match target_call(target) {
+        Some(call) => call.source.map(Host::parse),
+        None => target_host(target).map(|(host, _)| host),
+    }
+}
+
 /// Returns the finding's peer address, if all of its events share one.
 fn sole_peer(finding: &Finding) -> Option<Text> {
     let targets = finding.targets.counts.keys().filter(|target| target_account(target).is_none());
-    let mut peers = targets.map(|target| match target_host(target) {
-        Some((Host::Ip(address), _)) => Some(address),
+    let mut peers = targets.map(|target| match peer(target) {
+        Some(Host::Ip(address)) => Some(address),
         _ => None,
     });
 
@@ -51,12 +59,16 @@ fn sole_peer(finding: &Finding) -> Option<Text> {
 pub fn suppresses(exception: &Exception, finding: &Finding) -> bool {
     let by_models = !finding.voters.is_empty() || finding.rules.counts.is_empty();
 
+    // The finding about an account's logons does not record where they came from.
+    let is_logon = |target: &Text| target_call(target).is_none();
+    let lacks_sources = exception.account.is_some() && finding.targets.counts.keys().all(is_logon);
+
     // A filter applies to single events, so it cannot be evaluated on a finding.
     finding.last_seen < exception.until
         && exception.filter.is_none()
         && exception.host.as_ref().is_none_or(|host| has_host(finding, host))
         && exception.account.as_ref().is_none_or(|account| has_account(finding, account))
-        && exception.address.as_ref().is_none_or(|address| has_address(finding, address))
+        && (lacks_sources || exception.address.iter().all(|address| has_address(finding, address)))
         && finding.rules.counts.keys().all(|rule| covers_rule(exception, rule))
         && (!by_models || covers_rule(exception, MODELS))
 }
@@ -80,8 +92,7 @@ fn has_address(finding: &Finding, pattern: &Text) -> bool {
         return true;
     }
 
-    let is_match =
-        |target: &Text| target_host(target).is_some_and(|(host, _)| pattern.matches(&host));
+    let is_match = |target: &Text| peer(target).is_some_and(|host| pattern.matches(&host));
     let targets = &finding.targets;
     !targets.counts.is_empty() && targets.overflow == 0 && targets.counts.keys().all(is_match)
 }

@@ -1,8 +1,10 @@
 //! Operations on exceptions, which suppress known benign findings in `detect` or in a cluster.
 
 mod activity;
+mod conditions;
 
-pub use activity::activity_filter;
+pub use activity::narrow_exceptions;
+pub use conditions::{check_conditions, validate_exception};
 
 use super::client::unexpected;
 use super::{CommitOutcome, Error, FindingSource, Gathered, NodeClient};
@@ -11,10 +13,9 @@ use cluster::replication::{FindingQuery, ReplicatedFinding};
 use cluster::rpc;
 use coordination::control_log::Command;
 use datapath::protocol::message::{DataRequest, DataResponse};
-use detection::exceptions::{parse_network, propose, suppresses};
-use domain::context::Selector;
+use detection::exceptions::suppresses;
 use domain::exception::{Exception, ExceptionId, SuppressionCounts};
-use domain::{Finding, FindingId, Timestamp};
+use domain::{Finding, FindingId, Text, Timestamp};
 use host::clock::wall;
 use pipeline::findings::FindingRef;
 use serde::Serialize;
@@ -38,6 +39,9 @@ pub struct ExceptionStatus {
     #[serde(flatten)]
     pub exception: Exception,
     pub is_over: bool,
+    /// Set if it suppresses nothing although it has not expired, to what to do about that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub inactive: Option<String>,
     /// The activity it has suppressed.
     pub hidden: SuppressionCounts,
 }
@@ -88,6 +92,7 @@ impl FindingSource {
             id: exception.id().to_string(),
             scope: exception.scope(),
             is_over: exception.until <= now,
+            inactive: ::search::why_inactive(&exception),
             hidden: hidden.get(&exception.id()).copied().unwrap_or_default(),
             exception,
         };
@@ -100,7 +105,7 @@ impl FindingSource {
     /// # Errors
     /// Returns [`Error::Declined`] if the exception is invalid. Also fails if it cannot be stored.
     pub async fn add_exception(&self, exception: Exception) -> Result<CommitOutcome, Error> {
-        validate_exception(&exception)?;
+        let exception = validate_exception(exception)?;
         match self {
             Self::Local(store) => {
                 store.put_exception(&exception)?;
@@ -138,19 +143,25 @@ impl FindingSource {
         Ok(found)
     }
 
-    /// Returns an exception for a finding's entity and rules, whoever acted.
-    pub fn broad_exception_for(&self, finding: &ReplicatedFinding) -> Result<Exception, Error> {
-        Ok(propose(&self.full_finding(finding)?))
-    }
-
-    /// Returns the narrowest exception that would have suppressed a finding's stored events.
-    pub async fn exception_for(&self, finding: &ReplicatedFinding) -> Result<Exception, Error> {
-        let Gathered { found, missing } = self.examples(finding.id).await?;
+    /// Returns the narrowest exceptions that would have suppressed a finding's stored events. With
+    /// a `filter` in place of theirs, it returns one.
+    pub async fn exceptions_for(
+        &self,
+        record: &ReplicatedFinding,
+        filter: Option<Text>,
+    ) -> Result<Vec<Exception>, Error> {
+        let Gathered { found, missing } = self.examples(record.id).await?;
         if found.is_empty() && !missing.is_empty() {
             let reason = format!("cannot read the finding's events from {}", missing.join(", "));
             return Err(rpc::Error::rejected(reason).into());
         }
-        Ok(Exception { filter: activity_filter(&found), ..self.broad_exception_for(finding)? })
+
+        let mut all = narrow_exceptions(&[self.full_finding(record)?], &found);
+        if filter.is_some() {
+            let rules = all.iter().flat_map(|exception| exception.rules.clone()).collect();
+            all = vec![Exception { rules, filter, ..all.remove(0) }];
+        }
+        all.into_iter().map(check_conditions).collect()
     }
 
     /// Adds the narrowest exception for each finding, unless it is already active. Returns those
@@ -159,8 +170,8 @@ impl FindingSource {
         let mut all = BTreeMap::new();
         for id in ids {
             let finding = self.get(&FindingRef::Id(*id)).await?.record;
-            let exception = self.exception_for(&finding).await?;
-            all.insert(exception.id(), exception);
+            let proposed = self.exceptions_for(&finding, None).await?;
+            all.extend(proposed.into_iter().map(|exception| (exception.id(), exception)));
         }
 
         let existing = self.exceptions().await?.found;
@@ -212,34 +223,6 @@ async fn fetch_suppressed(
         DataResponse::Hidden(hidden) => Ok(hidden),
         other => unexpected(&other),
     }
-}
-
-pub fn validate_exception(exception: &Exception) -> Result<(), Error> {
-    exception.validate().map_err(|error| Error::Declined(error.to_string()))?;
-    check_conditions(exception)
-}
-
-/// Rejects a malformed filter, network or selector, which would suppress nothing.
-pub fn check_conditions(exception: &Exception) -> Result<(), Error> {
-    if let Some(Err(error)) = exception.filter.as_deref().map(::search::exception_filter) {
-        return Err(Error::Declined(format!("invalid filter: {error}")));
-    }
-
-    // A selector is a condition on context, such as `zone=lab`. Any host or address with `=` is
-    // checked as one, but an account only if it parses as one.
-    let hosts = exception.host.iter().chain(&exception.address);
-    let (selectors, hosts): (Vec<_>, Vec<_>) = hosts.partition(|text| text.contains('='));
-    let account = exception.account.iter().filter(|text| Selector::parse(text).is_some());
-    for selector in account.chain(selectors) {
-        Selector::check(selector).map_err(|error| Error::Declined(error.to_string()))?;
-    }
-
-    if let Some(text) =
-        hosts.iter().find(|host| host.contains('/') && parse_network(host).is_none())
-    {
-        return Err(Error::Declined(format!("invalid network {text}: use the form 10.1.0.0/16")));
-    }
-    Ok(())
 }
 
 pub fn now() -> Timestamp {

@@ -83,8 +83,8 @@ pub use datapath::receiver::accounting::{IMPORTANT_CHANNELS, LogType};
 pub use documents::{Distribution, Documents};
 pub use error::Error;
 pub use exceptions::{
-    DEFAULT_EXCEPTION_DAYS, EXPECTED_REASON, ExceptionPreview, ExceptionStatus, activity_filter,
-    check_conditions, now, validate_exception,
+    DEFAULT_EXCEPTION_DAYS, EXPECTED_REASON, ExceptionPreview, ExceptionStatus, check_conditions,
+    narrow_exceptions, now, validate_exception,
 };
 pub use findings::{
     FailedUpdate, FindingSource, ServedFinding, TriageResult, assignee, group_incidents, id_ranges,

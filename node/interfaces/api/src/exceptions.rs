@@ -1,11 +1,10 @@
 //! Endpoints for exceptions, which suppress known benign findings.
 
-use super::SharedState;
 use super::body::Object;
 use super::limits::{EXCEPTION_DAYS, SECS_PER_DAY};
-use super::problem::Problem;
-use admin::ExceptionStatus;
-use admin::{DEFAULT_EXCEPTION_DAYS, Gathered};
+use super::problem::{Problem, unprocessable};
+use super::{ApiState, SharedState};
+use admin::{DEFAULT_EXCEPTION_DAYS, ExceptionStatus, Gathered, validate_exception};
 use axum::extract::Path;
 use axum::http::StatusCode;
 use axum::{Extension, Json};
@@ -13,6 +12,7 @@ use coordination::control_log::access::AuthenticatedCaller;
 use domain::Text;
 use domain::exception::Exception;
 use pipeline::findings::parse_finding_id;
+use search::why_inactive;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -34,8 +34,8 @@ pub struct NewException {
     /// Rule titles or IDs. Use `models` for anomaly detections.
     #[serde(default)]
     rules: Vec<String>,
-    /// A condition on any of the event's fields, in the language of searches. It can also narrow
-    /// the exception for a `finding`.
+    /// A condition on any of the event's fields, in the language of searches. With a `finding`, it
+    /// replaces the proposed filter.
     filter: Option<String>,
     /// The reason for the exception.
     #[schema(example = "internal vulnerability scanner")]
@@ -57,6 +57,9 @@ pub struct CreatedException {
     id: String,
     /// A description of the activity it matches.
     scope: String,
+    /// The IDs of further exceptions, if the activity of a `finding` does not fit into one.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    further: Vec<String>,
 }
 
 /// List exceptions
@@ -102,37 +105,80 @@ pub async fn except(
     }
 
     let added = api.clock.wall();
+    let until = added.plus_secs(f64::from(new.days) * SECS_PER_DAY);
+    let reason = Text::from(new.reason.as_str());
+    let complete = |conditions| {
+        let by = caller.name.clone();
+        validate_exception(Exception { reason: reason.clone(), by, added, until, ..conditions })
+    };
+    let all = conditions(&api, new).await?.into_iter().map(complete);
+    let all = all.collect::<Result<Vec<_>, _>>().map_err(unprocessable)?;
+
+    let created = CreatedException {
+        id: all[0].id().to_string(),
+        scope: all[0].scope(),
+        further: all[1..].iter().map(|exception| exception.id().to_string()).collect(),
+    };
+    for exception in all {
+        api.findings.add_exception(exception).await?;
+    }
+    Ok((StatusCode::CREATED, Json(created)))
+}
+
+/// Returns the conditions of the one or more exceptions that a request asks for.
+async fn conditions(api: &ApiState, new: NewException) -> Result<Vec<Exception>, Problem> {
     let non_empty =
         |text: Option<String>| text.filter(|text| !text.trim().is_empty()).map(Text::from);
-    let mut conditions = Exception {
+    let filter = non_empty(new.filter);
+    let given = Exception {
         host: non_empty(new.host),
         account: non_empty(new.account),
         address: non_empty(new.address),
         rules: new.rules.into_iter().map(Text::from).collect(),
         ..Exception::default()
     };
-    if let Some(finding) = &new.finding {
-        if conditions != Exception::default() {
-            return Err(Problem::invalid("`finding` excludes host, account, address and rules"));
+
+    let Some(finding) = &new.finding else {
+        api.check_exception_rules(&given).await?;
+        return Ok(vec![Exception { filter, ..given }]);
+    };
+    if given != Exception::default() {
+        return Err(Problem::invalid("`finding` excludes host, account, address and rules"));
+    }
+    let finding = parse_finding_id(finding).map_err(Problem::invalid)?;
+    let record = api.findings.get(&finding).await?.record;
+    api.findings.exceptions_for(&record, filter).await.map_err(unprocessable)
+}
+
+impl ApiState {
+    /// Refuses an exception for a rule that does not exist.
+    pub async fn check_exception_rules(&self, exception: &Exception) -> Result<(), Problem> {
+        if exception.rules.is_empty() {
+            return Ok(());
         }
-        let finding = parse_finding_id(finding).map_err(Problem::invalid)?;
-        let record = api.findings.get(&finding).await?.record;
-        conditions = api.findings.exception_for(&record).await?;
-    }
-    conditions.filter = non_empty(new.filter).or(conditions.filter);
-
-    let until = added.plus_secs(f64::from(new.days) * SECS_PER_DAY);
-    let exception =
-        Exception { reason: new.reason.into(), by: caller.name, added, until, ..conditions };
-    if exception.rules.iter().any(|rule| rule.trim().is_empty()) {
-        return Err(Problem::invalid("rules must not contain an empty ID or title"));
+        let catalog = self.rule_catalog().await?;
+        self.findings.check_rules(&exception.rules, &catalog).await.map_err(unprocessable)
     }
 
-    let id = exception.id().to_string();
-    let scope = exception.scope();
-    exception.validate().map_err(Problem::invalid)?;
-    api.findings.add_exception(exception).await?;
-    Ok((StatusCode::CREATED, Json(CreatedException { id, scope })))
+    /// Returns a warning that names the exceptions which suppress nothing because of their filter.
+    pub(super) fn exception_warning(&self) -> Option<String> {
+        let now = self.wall();
+        let filtered = self.control.read(|log| {
+            let all = log.exceptions().all().values();
+            Vec::from_iter(all.filter(|own| own.filter.is_some() && own.until > now).cloned())
+        });
+
+        let filtered = filtered.ok()?;
+        let inactive = filtered.iter().filter(|exception| why_inactive(exception).is_some());
+        let ids = Vec::from_iter(inactive.map(|exception| exception.id().to_string()));
+        (!ids.is_empty()).then(|| {
+            format!(
+                "these exceptions suppress nothing, because an earlier release misread their \
+                 filters: {}; see `watchfire exceptions list`",
+                ids.join(", ")
+            )
+        })
+    }
 }
 
 /// Remove an exception

@@ -730,6 +730,10 @@ impl Api {
 }
 
 impl Reporter for Api {
+    fn warnings(&self) -> Vec<String> {
+        self.state.exception_warning().into_iter().chain(self.state.search_warning()).collect()
+    }
+
     fn backlog(&self, out: &mut Backlog) {
         let Some(address) = self.listen_address else { return };
         if let Some(error) = &*lock(&self.bind_error) {

@@ -113,7 +113,7 @@ impl Validator<'_> {
 
     fn add_exception(&mut self, text: &str) -> Result<(), Error> {
         let exception = from_yaml::<ExceptionFile>(text)?.into_exception(admin::now())?;
-        admin::validate_exception(&exception)?;
+        let exception = admin::validate_exception(exception)?;
         let item = Item::Exception(exception.id().to_string());
         self.insert(item, to_yaml(&ExceptionFile::new(exception))?)
     }

@@ -178,6 +178,9 @@ pub struct SuppressionReport {
     pub verdicts: u64,
     /// Counts per exception. Two exceptions may suppress one verdict together.
     pub by: Vec<ExceptionHits>,
+    /// The IDs of the exceptions that suppress nothing, because their filter was once misread.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub inactive: Vec<String>,
 }
 
 /// The verdicts that one exception suppressed in a run.

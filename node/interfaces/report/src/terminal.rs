@@ -171,6 +171,11 @@ fn suppressed(page: &mut TextPage, report: &RunReport) {
         let all = plural(report.hidden.verdicts, "event", "events");
         page.note("Hidden", &format!("{all} suppressed in total; {more} not listed"));
     }
+
+    for id in &report.hidden.inactive {
+        let text = format!("exception {id} suppresses nothing; see `watchfire exceptions list`");
+        page.note("Warning", &text);
+    }
 }
 
 /// Reports high-risk accounts. Medium-risk accounts appear only in the HTML report.

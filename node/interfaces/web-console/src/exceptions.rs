@@ -4,12 +4,13 @@
 //! An exception declares some activity benign until it expires. Its *scope* is the conditions that
 //! the activity must meet. The *draft* is the exception in the form, which is not saved yet.
 
+use super::finding_actions::proposed_exceptions;
 use super::widgets::{empty_state, error_panel, events, not_allowed, time_tag};
 use super::{Console, PageContent, PageRequest};
 use admin::{DEFAULT_EXCEPTION_DAYS, Error, ExceptionStatus, Gathered, check_conditions};
 use cluster::replication::ReplicatedFinding;
 use coordination::roles::Resource;
-use detection::exceptions::{propose, suppresses};
+use detection::exceptions::suppresses;
 use domain::exception::{Exception, MODELS};
 use domain::{FindingId, Text, Timestamp};
 use formatting::{number, plural, visible};
@@ -35,7 +36,8 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         request.param("finding").parse::<FindingId>().ok().and_then(|id| snapshot.record(id));
     // Preview the exception with the default lifetime.
     let until = now.plus_secs(f64::from(DEFAULT_EXCEPTION_DAYS) * 86_400.0);
-    let draft = draft_exception(request, finding).map(|draft| Exception { until, ..draft });
+    let (draft, refusal) = checked_draft(api, request, finding).await;
+    let draft = draft.map(|draft| Exception { until, ..draft });
 
     let records = || snapshot.rows.iter().flat_map(|row| row.records()).take(MAX_SCANNED);
     let hidden: Vec<&ReplicatedFinding> = match &draft {
@@ -43,27 +45,43 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         None => Vec::new(),
     };
     let scanned = records().count();
+    let outcome = draft.as_ref().map(|draft| preview(draft, &hidden, scanned));
+    let outcome = refusal.map(Err).or(outcome.map(Ok));
 
     PageContent {
         title: "Exceptions".into(),
         class: "incident",
         head: head(listed.as_ref().map_or(0, |listed| listed.found.len())),
         left: vec![list(request, listed, now)],
-        right: vec![failure.unwrap_or_else(|| add_form(request, finding, draft, &hidden, scanned))],
+        right: vec![failure.unwrap_or_else(|| add_form(request, finding, draft, outcome))],
     }
 }
 
-/// Returns the exception described by the form, or initially the one proposed for `finding`.
-fn draft_exception(
+/// Returns the exception described by the form, or initially the one proposed for `finding`, and
+/// the reason why it cannot be added.
+async fn checked_draft(
+    api: &Console,
     request: &PageRequest,
     finding: Option<&ReplicatedFinding>,
-) -> Option<Exception> {
-    let field = |name: &str| Some(request.param(name).trim()).filter(|text| !text.is_empty());
+) -> (Option<Exception>, Option<String>) {
     // A submitted form always has `host`, even if it is empty.
     if !request.query.contains_key("host") {
-        return finding.map(|record| propose(&record.to_finding()));
+        return match proposed_exceptions(api, finding.as_slice()).await {
+            Ok(proposed) => (proposed.into_iter().next(), None),
+            Err(reason) => (None, Some(reason)),
+        };
     }
 
+    let Some(draft) = submitted_exception(request) else { return (None, None) };
+    let refusal = match check_conditions(draft.clone()) {
+        Ok(_) => api.check_exception_rules(&draft).await.err().map(|own| own.detail().to_owned()),
+        Err(error) => Some(error.to_string()),
+    };
+    (Some(draft), refusal)
+}
+
+fn submitted_exception(request: &PageRequest) -> Option<Exception> {
+    let field = |name: &str| Some(request.param(name).trim()).filter(|text| !text.is_empty());
     let text = |name: &str| field(name).map(Text::from);
     let exception = Exception {
         host: text("host"),
@@ -138,7 +156,12 @@ fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Html
 fn exception_row(status: &ExceptionStatus, can_write: bool, now: Timestamp) -> Html {
     html! {
         tr id={ "exception-" (status.id) } tabindex="-1" data-row {
-            th scope="row" { (visible(&status.scope)) }
+            th scope="row" {
+                (visible(&status.scope))
+                @if let Some(advice) = &status.inactive {
+                    p.say.warn { span { "It suppresses nothing; " (visible(advice)) } }
+                }
+            }
             td data-label="Reason" {
                 (visible(&status.exception.reason)) " "
                 span.soft { (visible(&status.exception.by)) }
@@ -180,15 +203,16 @@ fn justification_fields() -> Html {
 
 /// Renders two forms. The first reloads the page to preview its conditions. The second appears for
 /// a valid draft, and repeats the previewed conditions in hidden fields to save them.
+///
+/// `outcome` is the draft's preview, or the reason why it cannot be added.
 fn add_form(
     request: &PageRequest,
     finding: Option<&ReplicatedFinding>,
     draft: Option<Exception>,
-    hidden: &[&ReplicatedFinding],
-    scanned: usize,
+    outcome: Option<Result<Html, String>>,
 ) -> Html {
     let can_write = request.can_write(Resource::Threats);
-    let values = draft.clone().unwrap_or_default();
+    let values = draft.unwrap_or_default();
     let text = |part: &Option<Text>| part.as_ref().map_or(String::new(), ToString::to_string);
     let rules = values.rules.iter().map(Text::as_str).collect::<Vec<_>>().join("\n");
     let fields = [
@@ -225,16 +249,16 @@ fn add_form(
                     div.acts { button.btn { "Preview" } }
                 }
 
-                @if let Some(Err(error)) = draft.as_ref().map(check_conditions) {
-                    p.say.bad role="alert" { span { (visible(&error.to_string())) } }
-                } @else if let Some(draft) = &draft {
+                @if let Some(Err(reason)) = &outcome {
+                    p.say.bad role="alert" { span { (visible(reason)) } }
+                } @else if let Some(Ok(preview)) = &outcome {
                     form.stack method="post" action="/do/except" {
                         input type="hidden" name="back" value="/exceptions";
                         @for (name, _, value) in &fields {
                             input type="hidden" name=(name) value=(value);
                         }
                         textarea name="rules" hidden { (rules) }
-                        (preview(draft, hidden, scanned))
+                        (preview)
                         (justification_fields())
                         div.acts { button.btn.main disabled[!can_write] { "Add exception" } }
                     }

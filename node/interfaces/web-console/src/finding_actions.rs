@@ -5,11 +5,12 @@
 
 use super::forms::{ActionPlan, ApiCall, Form, Plan};
 use crate::Console;
-use admin::{EXPECTED_REASON, activity_filter, assignee, label_of};
+use admin::{EXPECTED_REASON, assignee, label_of, narrow_exceptions};
 use cluster::replication::ReplicatedFinding;
 use coordination::control_log::access::AuthenticatedCaller;
+use detection::exceptions::propose;
 use domain::exception::Exception;
-use domain::{Classification, FindingId};
+use domain::{Classification, Example, Finding};
 use formatting::plural;
 use futures_util::future::try_join_all;
 use pipeline::findings::view::status_name;
@@ -100,65 +101,87 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
     Ok(Plan { calls, message, undo })
 }
 
-/// The findings of one exception whose events decide its filter.
-const MAX_EXAMINED_FINDINGS: usize = 4;
+/// The most findings of one host or account whose events are read to propose its exceptions.
+const MAX_EXAMINED_FINDINGS: usize = 200;
 
-/// An exception, with a finding that it was proposed for.
-pub type Proposal = (Exception, FindingId);
-
-/// Returns the exceptions that suppress `records`. Findings that differ only by hour share one.
+/// Returns the exceptions that suppress `records`. Findings that differ only by hour share them.
 pub async fn proposed_exceptions(
     api: &Console,
     records: &[&ReplicatedFinding],
-) -> Result<Vec<Proposal>, String> {
-    let mut groups = BTreeMap::new();
+) -> Result<Vec<Exception>, String> {
+    let too_many = || {
+        format!(
+            "these findings need more than {MAX_NEW_EXCEPTIONS} exceptions; write one for their \
+             network or rule instead"
+        )
+    };
+
+    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for &record in records {
-        let broad =
-            api.findings().broad_exception_for(record).map_err(|error| error.to_string())?;
-        groups.entry(broad.id()).or_insert_with(|| (broad, Vec::new())).1.push(record);
+        let finding = api.findings().full_finding(record).map_err(|error| error.to_string())?;
+        groups.entry(propose(&finding).id()).or_default().push((record, finding));
         if groups.len() > MAX_NEW_EXCEPTIONS {
-            return Err(format!(
-                "these findings need more than {MAX_NEW_EXCEPTIONS} exceptions; write one for \
-                 their network or rule instead"
-            ));
+            return Err(too_many());
         }
     }
 
-    let proposals = groups.into_values().map(|(broad, members)| narrow(api, broad, members));
-    try_join_all(proposals).await
+    let proposals = groups.into_values().map(|members| narrow(api, members));
+    let all = try_join_all(proposals).await?.concat();
+    if all.len() > MAX_NEW_EXCEPTIONS { Err(too_many()) } else { Ok(all) }
 }
 
-/// Limits an exception to the actors and objects in the events of its `findings`.
+/// Returns the exceptions for the activities in findings that differ only by hour.
 async fn narrow(
     api: &Console,
-    broad: Exception,
-    findings: Vec<&ReplicatedFinding>,
-) -> Result<Proposal, String> {
-    let mut examples = Vec::new();
-    for record in findings.iter().take(MAX_EXAMINED_FINDINGS) {
-        let loaded = api.examples(record).await.map_err(|error| error.to_string())?;
-        if loaded.found.is_empty() && !loaded.missing.is_empty() {
-            return Err(format!("cannot read the events from {}", loaded.missing.join(", ")));
-        }
-        examples.extend(loaded.found.iter().cloned());
+    members: Vec<(&ReplicatedFinding, Finding)>,
+) -> Result<Vec<Exception>, String> {
+    let (records, findings): (Vec<&ReplicatedFinding>, Vec<Finding>) = members.into_iter().unzip();
+    let mut examples = load_examples(api, records[0]).await?;
+
+    // If the events of one finding narrow nothing, the exception covers those of the others too.
+    let broad = vec![propose(&findings[0])];
+    if !examples.is_empty() && narrow_exceptions(&findings, &examples) == broad {
+        return Ok(broad);
     }
-    Ok((Exception { filter: activity_filter(&examples), ..broad }, findings[0].id))
+    if records.len() > MAX_EXAMINED_FINDINGS {
+        return Err(format!(
+            "over {MAX_EXAMINED_FINDINGS} findings are alike; write an exception for them instead"
+        ));
+    }
+
+    for record in &records[1..] {
+        examples.extend(load_examples(api, record).await?);
+    }
+    Ok(narrow_exceptions(&findings, &examples))
+}
+
+async fn load_examples(api: &Console, record: &ReplicatedFinding) -> Result<Vec<Example>, String> {
+    let loaded = api.examples(record).await.map_err(|error| error.to_string())?;
+    if loaded.found.is_empty() && !loaded.missing.is_empty() {
+        return Err(format!("cannot read the events from {}", loaded.missing.join(", ")));
+    }
+    Ok(loaded.found.clone())
 }
 
 /// Returns the calls that add the `proposed` exceptions. They leave out those that are already
 /// active, which an undo would otherwise remove.
 pub async fn exception_calls(
     api: &Console,
-    mut proposed: Vec<Proposal>,
+    mut proposed: Vec<Exception>,
     reason: &str,
 ) -> Result<Vec<ApiCall>, String> {
     let existing = api.findings().exceptions().await.map_err(|error| error.to_string())?.found;
-    proposed.retain(|(new, _)| {
-        existing.iter().all(|old| old.is_over || old.exception.id() != new.id())
-    });
+    proposed.retain(|new| existing.iter().all(|old| old.is_over || old.exception.id() != new.id()));
 
-    let call = |(Exception { filter, .. }, finding): Proposal| {
-        let body = json!({ "finding": finding.to_string(), "filter": filter, "reason": reason });
+    let call = |Exception { host, account, address, rules, filter, .. }| {
+        let body = json!({
+            "host": host,
+            "account": account,
+            "address": address,
+            "rules": rules,
+            "filter": filter,
+            "reason": reason,
+        });
         ApiCall::new("POST", "/api/v1/exceptions", body)
     };
     Ok(proposed.into_iter().map(call).collect())

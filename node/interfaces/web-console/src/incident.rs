@@ -17,12 +17,13 @@ mod triage;
 pub use loading::IncidentCache;
 pub use triage::assignable_users;
 
-use super::finding_actions::{Proposal, proposed_exceptions};
+use super::finding_actions::proposed_exceptions;
 use super::finding_cache::FindingSnapshot;
 use super::widgets::{badge, error_panel, incident_url, time_tag};
 use super::{Console, PageContent, PageRequest, responses};
 use admin::incident_timeline::AttackSteps;
 use cluster::replication::ReplicatedFinding;
+use domain::exception::Exception;
 use domain::{Example, FindingId, Timestamp};
 use formatting::{duration, list, plural, visible};
 use futures_util::future::join_all;
@@ -62,7 +63,7 @@ struct Case<'a> {
     selected: Vec<&'a ReplicatedFinding>,
     is_selection_closed: bool,
     /// The exceptions that would suppress the selected findings.
-    exceptions: Result<Vec<Proposal>, String>,
+    exceptions: Result<Vec<Exception>, String>,
     /// A standalone run has no pages for its rules.
     has_rule_pages: bool,
     can_search: bool,

@@ -325,7 +325,7 @@ impl Submission<'_> {
         let mut proposed = proposed_exceptions(self.api, &self.shown()?).await?;
         // Only what the analyst has seen and left selected is added, even if new events have come.
         let selected: Vec<&str> = self.form.all("exception").collect();
-        proposed.retain(|(exception, _)| selected.contains(&exception.id().to_string().as_str()));
+        proposed.retain(|exception| selected.contains(&exception.id().to_string().as_str()));
 
         let mut calls = exception_calls(self.api, proposed, &reason).await?;
         let added = plural(calls.len() as u64, "exception", "exceptions");

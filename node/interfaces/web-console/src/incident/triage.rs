@@ -243,12 +243,18 @@ fn suppression(case: &Case<'_>, count: &str) -> Html {
                             (DEFAULT_EXCEPTION_DAYS) " days:"
                         }
                         ul {
-                            @for (exception, _) in all {
+                            @for exception in all {
                                 li { label {
                                     input type="checkbox" name="exception"
                                         value=(exception.id()) checked;
                                     " " (visible(&exception.scope()))
                                 } }
+                            }
+                        }
+                        @if all.iter().any(|exception| exception.filter.is_some()) {
+                            p.note {
+                                "The filters cover the records that the findings have stored. \
+                                 Any other activity is reported again."
                             }
                         }
                     }
