@@ -8,8 +8,6 @@ use std::path::PathBuf;
 /// The largest journal that may be sealed at once, in MiB.
 pub const MAX_SEAL_MB: u64 = 64;
 
-const DEFAULT_MAX_BYTES: u64 = 10_000_000_000;
-
 /// The `[archive]` section.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -20,8 +18,8 @@ pub struct ArchiveConfig {
     pub path: Option<PathBuf>,
     /// The days after their arrival for which records are retained. Defaults to 30.
     pub retention_days: u32,
-    /// The size in gigabytes above which the oldest segments are deleted. Defaults to 10, or to a
-    /// quarter of the file system if that is less. Under a legal hold, senders wait instead.
+    /// The size in gigabytes above which the oldest segments are deleted. Defaults to half of the
+    /// file system. Under a legal hold, senders wait instead.
     pub max_gb: Option<f64>,
     /// The seconds after which new records are sealed into a segment and copied. Defaults to 900.
     pub seal_secs: u64,
@@ -127,7 +125,8 @@ impl ArchiveConfig {
     pub(crate) fn max_bytes(&self, disk: u64) -> u64 {
         match self.max_gb {
             Some(gigabytes) => (gigabytes * 1e9) as u64,
-            None => (disk / 4).min(DEFAULT_MAX_BYTES),
+            // The rest is for the databases, and for their copies during a backup or a rewrite.
+            None => disk / 2,
         }
     }
 }
@@ -142,5 +141,15 @@ impl BucketConfig {
         let rest = self.url.strip_prefix("s3://")?;
         let (name, prefix) = rest.split_once('/').unwrap_or((rest, ""));
         (!name.is_empty()).then_some((name, prefix))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn default_size_limit_grows_with_the_disk() {
+        assert_eq!(ArchiveConfig::default().max_bytes(2_000_000_000_000), 1_000_000_000_000);
     }
 }
