@@ -1,10 +1,15 @@
 //! Tests that channels hear of held responses, expiring keys and response targets.
 
 use crate::noise::{INTRUDER, break_in, send};
+use crate::support::cluster::Cluster;
 use crate::support::mock::MockService;
+use crate::support::nodes::Layout;
 use crate::support::scenarios::ingest::Site;
 use crate::support::three_nodes::ThreeNodes;
+use bootstrap::{Identity, authority};
+use node_config::adapters::cluster_files::write_key_pair;
 use serde_json::json;
+use std::time::Duration;
 
 fn start_with_chat() -> (Site, MockService) {
     let site = Site::start();
@@ -28,6 +33,22 @@ fn key_is_announced_before_it_expires() {
     let gauge = metrics.lines().find(|line| line.starts_with("watchfire_api_keys_expiring"));
     assert!(gauge.is_some_and(|line| line.ends_with(" 1")), "{gauge:?}");
     assert_eq!(chat.accepted().len(), 1);
+}
+
+#[test]
+fn certificate_is_announced_before_it_expires() {
+    let cluster = Cluster::start_in(Layout::one_region(1), |nodes| {
+        let day = Duration::from_hours(24);
+        let key = std::fs::read_to_string(nodes.data("ca.key")).unwrap();
+        let identity = Identity::node("dev", "eu", "eu-1").unwrap();
+        let issued = authority::issue(&key, &identity, host::clock::now() - day * 80, day * 90);
+        write_key_pair(&nodes.data("eu-1.pem"), &nodes.data("eu-1.key"), &issued.unwrap()).unwrap();
+    });
+    let chat = MockService::recorder();
+
+    cluster.run(&format!("notify add soc slack http://{}/ --internal", chat.address));
+
+    chat.wait_for("certificate of node eu-1 expires");
 }
 
 #[test]

@@ -32,6 +32,8 @@ pub(super) fn services(
     running.monitor.register_weak(&deadlines);
 
     let reminders = Reminders {
+        node: config.name.clone(),
+        transport: Arc::clone(&running.transport),
         control_log: running.member.reader(),
         responses: Arc::clone(responses),
         notifier: Arc::clone(notifier),

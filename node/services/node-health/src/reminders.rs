@@ -1,11 +1,13 @@
 //! The actor that notifies channels of what only a person can resolve: a response that is held
-//! back, an integration that has failed its check, and an API key that is about to expire.
+//! back, an integration that has failed its check, and an API key or a certificate that is about to
+//! expire.
 
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
 use actors::ports::Clock;
 use actors::service::Service;
 use cluster::member::ControlLogReader;
+use cluster::transport::Transport;
 use coordination::roles::Role;
 use domain::{Severity, Timestamp};
 use formatting::{time, visible};
@@ -16,16 +18,22 @@ use response_service::{HeldRun, ResponseService};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 const INTERVAL: Duration = Duration::from_secs(3);
+
+/// The longest notice before a certificate expires. Automatic renewal comes earlier.
+const MAX_CERTIFICATE_NOTICE: Duration = Duration::from_hours(21 * 24);
 
 /// The inputs of the actor.
 #[derive(Clone)]
 pub struct Reminders {
+    /// The name of this node.
+    pub node: String,
     pub control_log: ControlLogReader,
     pub responses: Arc<ResponseService>,
     pub notifier: Arc<Notifier>,
+    pub transport: Arc<Transport>,
     pub clock: Arc<dyn Clock>,
 }
 
@@ -88,6 +96,21 @@ impl Reminder {
         }
     }
 
+    fn of_certificate(node: &str, until: Timestamp) -> Self {
+        let expires = time(until);
+        Self {
+            name: format!("certificate of {node}/{}", until.secs()),
+            severity: Severity::High,
+            title: format!("The certificate of node {node} expires at {expires}"),
+            advice: "renew it, or the node stops working; `watchfire cluster status` shows the \
+                     certificates of all nodes"
+                .into(),
+            facts: Vec::new(),
+            event_type: "key.expiring",
+            data: json!({ "key": format!("certificate of {node}"), "expires": expires }),
+        }
+    }
+
     fn into_alert(mut self, kind: AlertKind, since: Timestamp) -> Alert {
         self.facts.push(("Recommended action", self.advice.clone()));
         Alert {
@@ -127,8 +150,23 @@ impl Reminders {
 
         let now = self.clock.wall();
         if let Some(keys) = self.control_log.read(|log| expiring_keys(log, now)) {
-            self.publish(AlertKind::ExpiringKey, keys.iter().map(Reminder::of_key));
+            let reminders = keys.iter().map(Reminder::of_key).chain(self.expiring_certificate());
+            self.publish(AlertKind::ExpiringKey, reminders);
         }
+    }
+
+    /// Reminds the provider of this node's certificate in the last quarter of its life.
+    fn expiring_certificate(&self) -> Option<Reminder> {
+        let valid = self.transport.validity();
+        let life = valid.end.duration_since(valid.start).ok()?;
+        let left = valid.end.duration_since(host::clock::now()).unwrap_or_default();
+        if self.control_log.tenant().is_some() || left > MAX_CERTIFICATE_NOTICE.min(life / 4) {
+            return None;
+        }
+
+        let until =
+            Timestamp::from_micros(valid.end.duration_since(UNIX_EPOCH).ok()?.as_micros() as i64);
+        Some(Reminder::of_certificate(&self.node, until))
     }
 
     fn publish(&self, kind: AlertKind, reminders: impl Iterator<Item = Reminder>) {

@@ -19,7 +19,7 @@ pub enum AlertKind {
     HeldResponse,
     /// An integration has failed its check.
     Integration,
-    /// An API key expires soon.
+    /// An API key or a certificate expires soon.
     ExpiringKey,
     /// Events wait, and get no verdicts.
     StalledAnalysis,
