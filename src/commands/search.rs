@@ -133,7 +133,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         );
         files::search(arguments, &search, lists_all, &mut printer)?;
     }
-    let is_complete = printer.finish(&search.query, wanted)?;
+    let is_complete = printer.finish(&search.query, wanted, arguments.range.since.is_some())?;
     Ok(arguments.incomplete.exit_code(is_complete))
 }
 

@@ -45,6 +45,15 @@ pub struct Gap {
 }
 
 impl Gap {
+    /// The reason for the gap that records leave at the end of their retention.
+    pub const EXPIRED: &str = "records were deleted by retention";
+
+    /// Returns whether the answer lacks records that were asked for. A request without a start asks
+    /// for what is retained.
+    pub fn is_wanted(&self, has_start: bool) -> bool {
+        has_start || self.reason != Self::EXPIRED
+    }
+
     pub fn new(node: &str, range: TimeRange, reason: impl Into<String>) -> Self {
         let from = (range.from != TimeRange::ALL.from).then(|| format_time(range.from));
         let to = (range.to != TimeRange::ALL.to).then(|| format_time(range.to));

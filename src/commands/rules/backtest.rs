@@ -53,7 +53,8 @@ pub fn run(Arguments { rule, range, cluster, incomplete }: &Arguments) -> Result
     let report =
         crate::block_on(async { Ok(with_spinner(cluster.open()?.backtest(&request)).await?) })?;
     output::print_backtest(cluster.output, &report)?;
-    Ok(incomplete.exit_code(is_loaded && report.missing.is_empty()))
+    let has_gap = report.missing.iter().any(|gap| gap.is_wanted(range.since.is_some()));
+    Ok(incomplete.exit_code(is_loaded && !has_gap))
 }
 
 /// Loads the rules in a file or directory, without the built-in ones. Rules that a correlation

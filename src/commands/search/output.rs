@@ -92,8 +92,8 @@ impl Printer {
     }
 
     /// Prints the totals and gaps. Returns whether the result is complete, given that the user
-    /// `wanted` at most this many events.
-    pub fn finish(self, query: &Query, wanted: usize) -> Result<bool> {
+    /// `wanted` at most this many events, and whether the period `has_start`.
+    pub fn finish(self, query: &Query, wanted: usize, has_start: bool) -> Result<bool> {
         let SearchResponse { matched, searched, approximate, missing, hints, .. } = &self.all;
         let mut total =
             format!("{} of {} matched", number(*matched), plural(*searched, "record", "records"));
@@ -122,7 +122,8 @@ impl Printer {
             eprintln!("watchfire: the output ends after {printed}; use --all for the rest");
         }
         let is_cut = is_short && (self.all.next.is_some() || self.all.truncated);
-        Ok(missing.is_empty() && !approximate && !is_cut)
+        let has_gap = missing.iter().any(|gap| gap.is_wanted(has_start));
+        Ok(!has_gap && !approximate && !is_cut)
     }
 }
 

@@ -119,6 +119,9 @@ fn retention_deletes_old_and_excess_segments_and_says_so() {
     };
     send("old.log", guesses(0, 10), Some("1000000000000000"));
     assert_eq!(deleted_until(":00:09", "retention"), 0);
+    let exit_code =
+        |options: &[&str]| run(dir, &[&["search", "*"], options].concat()).status.code();
+    assert_eq!((exit_code(&[]), exit_code(&["--since", "2020-01-01"])), (Some(0), Some(5)));
     send("large.log", guesses(60, 9_000), None);
     assert_eq!(deleted_until(":30:59", "evicted"), 0);
     until("the early deletion is counted", || {

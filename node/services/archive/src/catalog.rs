@@ -19,7 +19,6 @@ mod tallies;
 mod uploads;
 
 pub use retention::Deletion;
-pub(crate) use retention::EXPIRED;
 
 use crate::adapters::files::{CHECKED, Directory, OUTDATED, PARSED, PENDING, SEGMENT, UPLOADED};
 use crate::frame;

@@ -4,12 +4,12 @@
 //! the records that mention it. New records are in *journals*, which must be closed and become
 //! segments before they can be rewritten.
 
-use crate::catalog::{Deletion, EXPIRED, SEALING};
+use crate::catalog::{Deletion, SEALING};
 use crate::segment::filter::RowFilter;
 use crate::segment::read::Group;
 use crate::{Archive, Error};
 use erasure::Erasures;
-use search::{StoredRow, TimeRange};
+use search::{Gap, StoredRow, TimeRange};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -124,7 +124,7 @@ impl Archive {
     pub fn gaps(&self) -> Result<Vec<ArchiveGap>, Error> {
         self.load_if_present()?;
         let gaps = self.catalog.gaps().into_iter().map(|(reason, times)| {
-            let is_loss = reason != EXPIRED;
+            let is_loss = reason != Gap::EXPIRED;
             ArchiveGap { times, reason, is_loss }
         });
         Ok(gaps.collect())

@@ -7,9 +7,9 @@ use crate::adapters::files::{CHECKED, OUTDATED, PARSED, PENDING, SEGMENT, UPLOAD
 use crate::segment::SegmentInfo;
 use actors::losses::Loss;
 use domain::{Timestamp, lock};
+use search::Gap;
 
-/// The reasons of the gaps that deleted segments leave.
-pub(crate) const EXPIRED: &str = "records were deleted by retention";
+/// The reason for the gap that evicted segments leave.
 const EVICTED: &str = "records were evicted because the archive was full";
 
 /// Whether the archive may delete segments.
@@ -50,7 +50,7 @@ impl Catalog {
             // Only a segment's origin reports its deletion.
             let Some(times) = info.times.filter(|_| info.origin == self.node) else { continue };
             let is_evicted = info.created >= expiry;
-            self.add_gap(if is_evicted { EVICTED } else { EXPIRED }, times);
+            self.add_gap(if is_evicted { EVICTED } else { Gap::EXPIRED }, times);
 
             let rows_if = |condition: bool| if condition { info.rows } else { 0 };
             self.losses.record(Loss::ArchiveRecordNotAnalyzed, rows_if(entry.is_pending));
