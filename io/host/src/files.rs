@@ -30,7 +30,7 @@ pub fn write_with(
     readers: Readers,
     content: impl FnOnce(&File) -> io::Result<Vec<u8>>,
 ) -> Result<(), Error> {
-    let new = path.with_extension("new");
+    let new = path.with_added_extension("new");
     let written = create(&new, readers, |mut file| file.write_all(&content(file)?));
     written.and_then(|()| rename(&new, path)).map_err(io_error(path))
 }
@@ -47,6 +47,17 @@ pub fn remove_dir(path: &Path) -> Result<(), Error> {
 mod tests {
     use super::*;
     use std::fs;
+
+    #[test]
+    fn write_spares_a_file_with_the_same_stem() {
+        let dir = tempfile::tempdir().unwrap();
+        let other = dir.path().join("master.new");
+        fs::write(&other, "another key").unwrap();
+
+        write_private(&dir.path().join("master.key"), b"key").unwrap();
+
+        assert_eq!(fs::read(&other).unwrap(), b"another key");
+    }
 
     #[test]
     fn secret_is_written_atomically_with_owner_only_mode() {
