@@ -6,13 +6,15 @@ references:
   - https://github.com/OpenVPN/openvpn/blob/master/src/openvpn/push.c
 logsource: {product: linux, service: openvpn}
 reader: regex
-contains: ['Username/Password', 'SENT CONTROL [', 'MULTI: ', 'VERIFY ', ' peer info: ', '[AF_INET']
+contains: ['Username/Password', 'SENT CONTROL [', 'MULTI: ', 'VERIFY ', ' peer info: ', '[AF_INET', ' us=']
 # The client may choose the name in front of its address. A result therefore counts only if it
 # reaches the end of the line, and no name in it has a slash or a colon.
 patterns:
   # A logon that replaces the account's open session is logged without the client in front.
   - '^(?:(?<stamp>[0-9-]{10} [0-9:]{8}|[A-Za-z ]{8}[ 0-9]{3}[0-9:]{8} [0-9]{4}) (?:us=[0-9]+ )?)?(?<message>(?<accepted>MULTI: primary virtual IP) for (?:(?<common_name>[^/:]+)/)?(?:(?:udp|tcp)[a-z46-]*:)?(?<peer>[0-9]+\.[0-9.]+(?::[0-9]+)?|\[[0-9a-f:]+\]:[0-9]+|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]+): (?<tunnel_ip>[0-9.]+))$'
   - '^(?:(?<stamp>[0-9-]{10} [0-9:]{8}|[A-Za-z ]{8}[ 0-9]{3}[0-9:]{8} [0-9]{4}) (?:us=[0-9]+ )?)?(?<message>(?:(?<common_name>[^/:]+)/)?(?:(?:udp|tcp)[a-z46-]*:)?(?<peer>[0-9]+\.[0-9.]+(?::[0-9]+)?|\[[0-9a-f:]+\]:[0-9]+|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]+) (?:(?<accepted>MULTI: primary virtual IP) for (?:[^/:]+/)?[^ /]+: (?<tunnel_ip>[0-9.]+)|(?<rejected>TLS Auth Error: Auth Username/Password|VERIFY ERROR)(?: verification failed for peer|: depth=[^/]*)|SENT CONTROL \[(?<refused>[^/:]+)\]: ''AUTH_FAILED'' \(status=[01]\)|TLS: Username/Password authentication [a-z]+ for username ''(?<account>[^/]*)''[^/]*|.*))$'
+  # From verb 4, each line has microseconds, including the hundreds that list the settings.
+  - '^(?<stamp>[0-9-]{10} [0-9:]{8}|[A-Za-z ]{8}[ 0-9]{3}[0-9:]{8} [0-9]{4}) us=[0-9]+ (?<message>.*)$'
 match: [{syslog.program: ['*openvpn*', 'ovpn-*']}, {syslog.program: null, stamp: '*'}]
 map:
   time: [{from: stamp, format: '%a %b %e %H:%M:%S %Y'}, stamp]
@@ -49,5 +51,7 @@ tests:
     expect: {status: success, user: ann, src_ip: 203.0.113.9, src_port: 41002, tunnel_ip: 10.8.0.6}
   - record: '2026-01-05 08:00:03 203.0.113.9:41003 peer info: IV_X=a/192.0.2.6:1 MULTI: primary virtual IP for a/192.0.2.6:1: 10.8.0.6'
     expect: {class: generic, src_ip: 203.0.113.9}
+  - record: "2026-01-05 08:00:03 us=625344   local_port = '1194'"
+    expect: {class: generic, time: '2026-01-05T08:00:03Z'}
   - record: 'Jan  5 08:00:04 web1 app[77]: 192.0.2.6:1 VERIFY ERROR: depth=0, error=certificate revoked'
     recognized: false
