@@ -90,10 +90,8 @@ fn received_equals_analyzed_plus_rejected_for_each_source() {
         }
         let has_warning =
             |text| warnings.lines().any(|it| it.contains(source) && it.contains(text));
-        assert!(
-            ["malformed", "oversized", "linux slapd"].into_iter().all(has_warning),
-            "{warnings}"
-        );
+        assert!(["malformed", "oversized"].into_iter().all(has_warning), "{warnings}");
+        assert!(!has_warning("slapd"), "a few records without a parser are normal: {warnings}");
     }
     // The pipeline's own count confirms the accounting. It includes the unsupported records.
     site.expect_events(52 * BATCHES * sources.len() as u64);
