@@ -67,7 +67,7 @@ def run(cluster):
 
     cluster.kill("ap-1")
     code, result = report(cluster, "soc2")
-    assert code == 1 and "ap-1 did not report its audit log" in result["evidence"]["incomplete"][0]
+    assert code == 5 and "ap-1 did not report its audit log" in result["evidence"]["incomplete"][0]
     file, key = data(cluster, "ap-1/audit.jsonl"), data(cluster, "ap-1.vault-key")
     file.write_text(cluster.run("vault", "decrypt", file, "--key-file", key).replace("rules.json", "other.json"))
     cluster.start_node("ap-1")
