@@ -52,7 +52,7 @@ def check_refusals(server: Machine) -> None:
 def install(server: Machine, sender: Machine) -> None:
     # A directory in the way of a temporary file interrupts `setup` before and after it has
     # written the configuration.
-    for obstacle in ["/etc/watchfire/server.new", "/etc/systemd/system/watchfire-journal.new"]:
+    for obstacle in ["/etc/watchfire/server.toml.new", "/etc/systemd/system/watchfire-journal.service.new"]:
         server.refuses(f"mkdir {obstacle}; watchfire setup", "exists")
         server.run(f"rmdir {obstacle}")
     server.run("test -s /etc/watchfire-admin.1/ca.key")
