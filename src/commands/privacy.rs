@@ -370,7 +370,7 @@ fn newest(nodes: &NodeResults<PrivacyStatus>) -> u64 {
     nodes.values().flatten().map(|status| status.version).max().unwrap_or(0)
 }
 
-/// How far erasures have got, from worst to best.
+/// The progress of erasures, from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Progress {
     Failed,

@@ -11,7 +11,7 @@ pub struct Stall {
     pub tenant: Option<String>,
     /// The sites whose events wait. Empty once they have moved to other nodes.
     pub sites: Vec<String>,
-    /// What the events wait for.
+    /// The cause of the wait.
     pub cause: StallCause,
     /// The paths of the actors that are suspended or hang.
     pub actors: Vec<String>,

@@ -10,7 +10,7 @@ use std::process::ExitCode;
 /// The incomplete logs that are named at the end. The summary has all.
 const MAX_NAMED_LOGS: usize = 3;
 
-/// What the exit code depends on, apart from the report.
+/// The inputs to the exit code, apart from the report.
 #[derive(Clone, Copy)]
 pub struct Circumstances {
     /// Whether a signal ended the run before the end of its input.

@@ -13,7 +13,7 @@ use response_service::message::{
 use serde_json::{Value, json};
 use std::process::ExitCode;
 
-/// What has become of a command's request.
+/// The outcome of a command's request.
 #[derive(Clone, Copy)]
 enum Outcome {
     Succeeded,

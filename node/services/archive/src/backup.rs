@@ -1,4 +1,4 @@
-//! What a backup must know about the files in an archive's directory.
+//! Describes the files in an archive's directory for backups.
 
 use crate::adapters::files::{
     CHECKED, GAP, JOURNAL, OUTDATED, PARSED, PENDING, SEGMENT, SegmentFile, UPLOADED,

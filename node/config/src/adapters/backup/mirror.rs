@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 /// The passes of one update. Each copies only what has changed, so few are ever needed.
 const MAX_PASSES: usize = 100;
 
-/// What reveals that a file has changed.
+/// The metadata that reveals a change to a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Version {
     inode: u64,
