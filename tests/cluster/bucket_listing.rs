@@ -4,6 +4,7 @@ use crate::os::thread::sleep;
 use crate::support::cluster::Cluster;
 use crate::support::mock::{MockService, Request};
 use crate::support::nodes::Layout;
+use crate::support::scenarios::archive::{lose_unwritten, search};
 use crate::support::wait::until;
 use domain::Timestamp;
 use platform::clock::wall;
@@ -109,11 +110,9 @@ fn serve(trail: &Arc<Mutex<Trail>>) -> MockService {
     })
 }
 
-#[test]
-fn two_million_objects_take_few_pages_and_a_late_one_is_found() {
-    let trail = Arc::new(Mutex::new(Trail::default()));
-    let service = serve(&trail);
-    let cluster = Cluster::start_in(Layout::one_region(1), |nodes| {
+/// Fills the trail, and starts a node that reads it from `service`.
+fn start_reader(trail: &Mutex<Trail>, service: &MockService) -> Cluster {
+    Cluster::start_in(Layout::one_region(1), |nodes| {
         let endpoint = &service.address;
         nodes.configure_all(&format!(
             "\n[[s3]]\nurl = 's3://trail'\nendpoint = 'http://{endpoint}'\n"
@@ -122,7 +121,27 @@ fn two_million_objects_take_few_pages_and_a_late_one_is_found() {
         nodes.set_env("AWS_SECRET_ACCESS_KEY", "key");
         // The simulated clock runs only from here on.
         trail.lock().unwrap().fill();
-    });
+    })
+}
+
+#[test]
+fn object_is_read_again_if_the_archive_did_not_store_it() {
+    let trail = Arc::new(Mutex::new(Trail::default()));
+    let service = serve(&trail);
+    let cluster = start_reader(&trail, &service);
+    let archived = || search(cluster.dir(), "*", &[])["matched"].as_u64();
+    until("the recent objects are read", || archived().filter(|count| *count == 4));
+
+    lose_unwritten(&cluster, || trail.lock().unwrap().add(REGIONS[0], 0.0));
+
+    until("the new object is archived", || archived().filter(|count| *count == 5));
+}
+
+#[test]
+fn two_million_objects_take_few_pages_and_a_late_one_is_found() {
+    let trail = Arc::new(Mutex::new(Trail::default()));
+    let service = serve(&trail);
+    let cluster = start_reader(&trail, &service);
     let archived = || cluster.json("search * --since 30d --output json")["matched"].as_u64();
 
     until("the recent objects are read", || archived().filter(|count| *count == 4));

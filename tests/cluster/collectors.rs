@@ -10,6 +10,7 @@ use crate::support::cluster::Cluster;
 use crate::support::command::{json, try_run};
 use crate::support::nodes::{Layout, NODE_NAMES};
 use crate::support::queries::{items, warnings};
+use crate::support::scenarios::archive::{lose_unwritten, search};
 use crate::support::session::{Session, between};
 use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::until;
@@ -375,4 +376,19 @@ fn console_alone_connects_microsoft_365_and_disables_a_stolen_account() {
     fs::write(cluster.dir().join("response.toml"), "").unwrap();
     let refused = cluster.exits_with(1, "respond setup response.toml");
     assert!(refused.contains("lacks integrations that the cluster has: entra"), "{refused}");
+}
+
+#[test]
+fn records_are_fetched_again_if_the_archive_did_not_store_them() {
+    for vendor in [Vendor::Okta, Vendor::Sqs] {
+        let cluster = single_node();
+        let mut service = Service::start(vendor);
+        service.connect(&cluster, &[]).unwrap();
+
+        lose_unwritten(&cluster, || service.add(Step::Work, wall(), &[0.0]));
+
+        // SQS offers a message again only after its visibility timeout.
+        sleep(Duration::from_mins(10));
+        assert_eq!(search(cluster.dir(), "*", &[])["matched"], 1, "{vendor:?}");
+    }
 }

@@ -5,6 +5,7 @@ use crate::support::command::ChildGuard;
 use crate::support::http::{metrics, value};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{key, warnings};
+use crate::support::scenarios::archive::{lose_unwritten, search, start_region};
 use crate::support::scenarios::ingest::{HEC, LOGS, Site, attack, failure, post};
 use crate::support::wait::until;
 use serde_json::{Value, json};
@@ -179,4 +180,17 @@ fn redelivered_messages_count_once_after_a_kill() {
     bus.publish(attack("198.51.100.8", 100).lines().map(str::to_owned));
     until("the second attack is complete", || (verdicts("198.51.100.8") > 70).then_some(()));
     assert!(verdicts("198.51.100.7") <= 100);
+}
+
+#[test]
+fn messages_are_redelivered_if_the_archive_did_not_store_them() {
+    let bus = NatsServer::start("", 5);
+    let cluster = start_region(1, &bus.table());
+
+    lose_unwritten(&cluster, || {
+        bus.publish(attack("198.51.100.7", 100).lines().map(str::to_owned))
+    });
+
+    let archived = || search(cluster.dir(), "*", &[])["matched"].as_u64();
+    until("the messages are archived", || archived().filter(|count| *count == 100));
 }

@@ -45,6 +45,7 @@ python_tests! {
     tls_versions,
     bucket,
     spark,
+    kafka_archive,
     kafka_faults,
     kafka_history,
     delivery_order,

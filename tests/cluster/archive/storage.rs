@@ -1,17 +1,19 @@
 //! Tests what the archive stores and deletes, and that its failure does not stop detection.
 
-use crate::os::thread;
+use crate::os::{TcpStream, thread};
 use crate::support::cluster::Cluster;
 use crate::support::command::{run, try_run};
 use crate::support::http::{loss_count, metrics};
 use crate::support::logs::{failure, log_cleared};
 use crate::support::nodes::Layout;
+use crate::support::ports::reserve_ports;
 use crate::support::queries::{findings, items, key, warnings};
-use crate::support::scenarios::archive::complete_search;
+use crate::support::scenarios::archive::{RESUME_WRITER, SUSPEND_WRITER, complete_search};
 use crate::support::scenarios::archive::{assert_records, files, search, start_region};
 use crate::support::scenarios::archive_storage::guesses;
 use crate::support::wait::{settle, until};
 use std::fs;
+use std::io::Write as _;
 use std::time::Duration;
 
 const PARSER: &str = "name: vault\nlogsource: {product: vault, service: audit}\nreader: json
@@ -112,8 +114,8 @@ fn retention_deletes_old_and_excess_segments_and_says_so() {
         until("the answer names the deleted times", || {
             let output = run(dir, &["search", "*", "--output", "json"]);
             let found: serde_json::Value = serde_json::from_slice(&output.stdout).ok()?;
-            let gap =
-                items(&found["missing"]).find(|it| it["reason"].to_string().contains(reason))?;
+            let has_reason = |gap: &&serde_json::Value| gap["reason"].to_string().contains(reason);
+            let gap = items(&found["missing"]).find(has_reason)?;
             gap["to"].as_str()?.contains(time).then(|| found["matched"].clone())
         })
     };
@@ -146,21 +148,44 @@ fn detection_continues_when_the_archive_fails() {
 }
 
 #[test]
-fn stalled_writer_is_reported_and_catches_up_or_leaves_a_gap() {
+fn stalled_writer_acknowledges_nothing() {
     let region = start_region(1, "");
-    let dir = &region.dir().to_owned();
-    region.run("actors suspend eu-1 node/edge/archive/writer");
+    let dir = region.dir();
+    let record = log_cleared("ws1.example", "2026-12-22T05:00:00Z");
+    let post = || region.request(0, "POST /api/v1/logs", &record).0;
     fs::write(dir.join("auth.log"), guesses(0, 200)).unwrap();
+    region.run(SUSPEND_WRITER);
+
+    assert_eq!(post(), 503);
+    let refusal = try_run(dir, &["send", "auth.log", "--timeout", "10s"]).unwrap_err();
+    assert!(refusal.contains("writer is stopped"), "{refusal}");
+    assert!(warnings(dir).contains("writer is stopped"));
+
+    region.run(RESUME_WRITER);
+    assert_eq!(post(), 200);
     region.run("send auth.log");
-    until("the stall is reported", || warnings(dir).contains("writer is stopped").then_some(()));
-    region.run("actors resume eu-1 node/edge/archive/writer");
-    assert_records(dir, 200);
+    assert_records(dir, 201);
     until("the warning ends", || (!warnings(dir).contains("archive")).then_some(()));
     complete_search(dir, "*", &[]);
+}
 
-    region.run("actors suspend eu-1 node/edge/archive/writer");
-    fs::write(dir.join("lost.log"), guesses(3_600, 1)).unwrap();
-    region.run("send lost.log");
+#[test]
+fn stalled_writer_catches_up_with_syslog_or_leaves_a_gap() {
+    let syslog = format!("127.0.0.1:{}", reserve_ports());
+    let region = start_region(1, &format!("[[syslog]]\nlisten = '{syslog}'\n"));
+    let dir = &region.dir().to_owned();
+    let send =
+        |log: String| TcpStream::connect(&syslog).unwrap().write_all(log.as_bytes()).unwrap();
+
+    region.run(SUSPEND_WRITER);
+    send(guesses(0, 200));
+    until("the stall is reported", || warnings(dir).contains("writer is stopped").then_some(()));
+    region.run(RESUME_WRITER);
+    assert_records(dir, 200);
+    complete_search(dir, "*", &[]);
+
+    region.run(SUSPEND_WRITER);
+    send(guesses(3_600, 1));
     let history = || fs::read_to_string(files(region.dir(), "eu-1", "json").first()?).ok();
     until("the stall is saved", || history().filter(|it| it.contains("1767603600")));
     region.nodes.restart("eu-1");
@@ -172,7 +197,7 @@ fn stalled_writer_is_reported_and_catches_up_or_leaves_a_gap() {
 fn killed_writer_loses_no_record_of_a_waiting_request() {
     let region = start_region(1, "");
     let dir = &region.dir().to_owned();
-    region.run("actors suspend eu-1 node/edge/archive/writer");
+    region.run(SUSPEND_WRITER);
     fs::write(dir.join("auth.log"), guesses(0, 200)).unwrap();
 
     thread::scope(|scope| {

@@ -1,14 +1,35 @@
 //! Nodes with an archive, and searches over it.
 
 use crate::os::Output;
+use crate::os::thread::sleep;
 use crate::support::cluster::Cluster;
 use crate::support::command::{output, run};
 use crate::support::logs::{failure, sshd};
 use crate::support::nodes::Layout;
+use crate::support::queries::warnings;
 use crate::support::wait::settle_all;
 use crate::support::wait::until;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+pub const SUSPEND_WRITER: &str = "actors suspend eu-1 node/edge/archive/writer";
+pub const RESUME_WRITER: &str = "actors resume eu-1 node/edge/archive/writer";
+
+/// Has records published while the only node's archive cannot store them, and then kills the node.
+/// Only a source that has stayed at its position delivers them again.
+pub fn lose_unwritten(cluster: &Cluster, publish: impl FnOnce()) {
+    cluster.run(SUSPEND_WRITER);
+    publish();
+    until("the write times out", || {
+        warnings(cluster.dir()).contains("writer is stopped").then_some(())
+    });
+
+    // An acknowledgement would be committed within this time.
+    sleep(Duration::from_secs(3));
+    cluster.nodes.restart("eu-1");
+    cluster.settle();
+}
 
 /// Starts `count` nodes in one region, whose configurations end with `tables`.
 pub fn start_region(count: usize, tables: &str) -> Cluster {

@@ -1,8 +1,8 @@
 //! Stores the records of a request while they are analyzed, or instead of that under overload.
 //!
-//! Records are encoded as *frames*, which the *writer* actor appends to a journal. A request
-//! normally waits for that. After one timeout the writer counts as *stalled*, and requests do not
-//! wait until it has written again.
+//! Records are encoded as *frames*, which the *writer* actor appends to a journal. A request waits
+//! for that. After one timeout the writer counts as *stalled* until it has written again, and the
+//! records of senders that cannot retry are queued without waiting.
 //!
 //! Records that cannot be stored are still analyzed. A sender that can retry is then refused, and
 //! keeps them. Those of other senders leave a *gap*, a time range that searches call incomplete.
@@ -10,7 +10,7 @@
 use crate::Archive;
 use crate::frame::{self, Frame, JournalKind, Received, Version};
 use crate::message::{ArchiveRequest, ArchiveResponse};
-use crate::writer::{Append, Message};
+use crate::writer::{Append, Message, OnTimeout};
 use cluster::rpc;
 use domain::lock;
 use search::{TimeRange, source_key};
@@ -21,10 +21,10 @@ use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
 
 /// The longest that the archive delays an acknowledgement.
-const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The pause before frames are offered again to a writer that is restarting.
 const RESTART_DELAY: Duration = Duration::from_millis(20);
-const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
+const FORWARD_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The time after a refusal in which its retry may arrive. Shippers back off for a few minutes.
 const RETRY_PERIOD: Duration = Duration::from_mins(10);
@@ -90,7 +90,8 @@ impl Archive {
         }
 
         let analysis = self.watch_load(analysis);
-        let storing = async { self.store(site, self.encode(site, received)).await };
+        let on_timeout = if can_retry { OnTimeout::Refuse } else { OnTimeout::Queue };
+        let storing = async { self.store(site, self.encode(site, received), on_timeout).await };
         let (analyzed, stored) = tokio::join!(biased; analysis, storing);
         // If the analysis has failed, nothing is lost, because the caller repeats it.
         let analyzed = analyzed?;
@@ -98,7 +99,7 @@ impl Archive {
         let stored = match stored {
             // The site may have found an owner during the analysis.
             Err(Unstored { frames, error: StoreError::Unreachable { .. } }) => {
-                self.store(site, frames).await
+                self.store(site, frames, on_timeout).await
             }
             stored => stored,
         };
@@ -121,7 +122,8 @@ impl Archive {
         if !self.is_enabled() {
             return Ok(());
         }
-        self.store(site, self.encode(site, received)).await.map_err(|unstored| unstored.error)
+        let stored = self.store(site, self.encode(site, received), OnTimeout::Refuse).await;
+        stored.map_err(|unstored| unstored.error)
     }
 
     /// Stores records for later analysis if the node is overloaded and the source `sender` has a
@@ -150,7 +152,7 @@ impl Archive {
             return false;
         }
         let frames = self.encode(site, &[received]).into();
-        self.append(&frames, JournalKind::Deferred).await.is_ok()
+        self.append(&frames, JournalKind::Deferred, OnTimeout::Refuse).await.is_ok()
     }
 
     fn encode(&self, site: &str, received: &[Received<'_>]) -> Vec<Frame> {
@@ -179,7 +181,12 @@ impl Archive {
         }
     }
 
-    async fn store(&self, site: &str, mut frames: Vec<Frame>) -> Result<(), Unstored> {
+    async fn store(
+        &self,
+        site: &str,
+        mut frames: Vec<Frame>,
+        on_timeout: OnTimeout,
+    ) -> Result<(), Unstored> {
         if frames.is_empty() {
             return Ok(());
         }
@@ -188,7 +195,7 @@ impl Archive {
         let address = match self.destination(site) {
             Destination::Here => {
                 let frames = frames.into();
-                let appended = self.append(&frames, JournalKind::Analyzed).await;
+                let appended = self.append(&frames, JournalKind::Analyzed, on_timeout).await;
                 return appended.map_err(|reason| Unstored {
                     frames: frames.to_vec(),
                     error: StoreError::Refused { reason },
@@ -214,14 +221,15 @@ impl Archive {
         Ok(())
     }
 
-    /// Returns once the frames are durable, or a stalled writer has taken them over.
+    /// Returns once the frames are durable, or queued as `on_timeout` allows.
     pub(crate) async fn append(
         &self,
         frames: &Arc<[Frame]>,
         kind: JournalKind,
+        on_timeout: OnTimeout,
     ) -> Result<(), String> {
-        let is_stalled = self.is_stalled.load(Ordering::Relaxed);
-        let time_limit = if is_stalled { Duration::ZERO } else { WRITE_TIMEOUT };
+        let skips_wait = on_timeout == OnTimeout::Queue && self.is_stalled.load(Ordering::Relaxed);
+        let time_limit = if skips_wait { Duration::ZERO } else { WRITE_TIMEOUT };
 
         // Holds the receiver of the result while the writer has the frames.
         let mut queued: Option<oneshot::Receiver<Result<(), String>>> = None;
@@ -229,7 +237,7 @@ impl Archive {
             loop {
                 let (reply, result) = oneshot::channel();
                 let token = Arc::clone(&self.queued);
-                let append = Append { frames: Arc::clone(frames), kind, reply, token };
+                let append = Append { frames: Arc::clone(frames), kind, on_timeout, reply, token };
                 let is_sent = self.appends.acquire().await.send(Message::Append(append)).is_ok();
                 if is_sent && let Ok(result) = queued.insert(result).await {
                     return result;
@@ -249,18 +257,16 @@ impl Archive {
         }
 
         if let Some(receiver) = &mut queued {
-            // From here on, the writer counts the frames as lost if it fails.
+            // This tells the writer of the timeout.
             receiver.close();
             if let Ok(result) = receiver.try_recv() {
                 return result;
             }
         }
         self.is_stalled.store(true, Ordering::Relaxed);
-        let problem = format!("{STALLED}, so requests do not wait for it");
-        self.catalog.report::<()>("store records", &Err(problem));
+        self.catalog.report::<()>("store records", &Err(STALLED.to_owned()));
 
-        // The caller analyzes and stores the records that it could not defer.
-        if queued.is_none() || kind == JournalKind::Deferred {
+        if queued.is_none() || on_timeout == OnTimeout::Refuse {
             return Err(STALLED.to_owned());
         }
         if let Some(times) = frames.iter().map(|frame| frame.header.times).reduce(TimeRange::hull) {

@@ -9,6 +9,7 @@ use crate::Archive;
 use crate::catalog::Entry;
 use crate::frame::JournalKind;
 use crate::message::{ArchiveRequest, ArchiveResponse, Job, encode_scanned};
+use crate::writer::OnTimeout;
 use cluster::BoxFuture;
 use cluster::rpc::{self, Error};
 use cluster::transport::{Caller, Permission};
@@ -103,7 +104,8 @@ impl Archive {
             }
             ArchiveRequest::Append(frame) => {
                 if self.is_enabled() {
-                    self.append(&Arc::from([frame]), JournalKind::Analyzed).await?;
+                    self.append(&Arc::from([frame]), JournalKind::Analyzed, OnTimeout::Refuse)
+                        .await?;
                 }
                 Ok(ArchiveResponse::Accepted)
             }

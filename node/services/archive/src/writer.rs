@@ -1,8 +1,8 @@
 //! The actor that appends to the journals. Requests that arrive during a sync share the next one.
 //!
-//! While this actor is *stalled*, requests are acknowledged without waiting for it. The catalog
-//! tracks their records as *unwritten*. Records that are never written become a *gap*, which
-//! searches report. The *gap marker* keeps it in a file's name, which works even on a full disk.
+//! While this actor is *stalled*, it queues the records of senders that cannot retry. The catalog
+//! tracks them as *unwritten*. Records that are never written become a *gap*, which searches
+//! report. The *gap marker* keeps it in a file's name, which works even on a full disk.
 
 use crate::Archive;
 use crate::frame::{Frame, JournalKind};
@@ -12,10 +12,20 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use tokio::sync::oneshot;
 
+/// What becomes of frames that the writer does not store in time.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum OnTimeout {
+    /// The request fails, and its caller keeps the records.
+    Refuse,
+    /// The request succeeds, and the writer has the only copy.
+    Queue,
+}
+
 pub(crate) struct Append {
     /// The request keeps them too, in case the writer restarts.
     pub frames: Arc<[Frame]>,
     pub kind: JournalKind,
+    pub on_timeout: OnTimeout,
     /// Receives the reason if the frames are not durable.
     pub reply: oneshot::Sender<Result<(), String>>,
     /// A clone of [`Archive::queued`], whose reference count tracks the waiting appends.
@@ -48,8 +58,7 @@ impl Writer {
     /// analysis is deferred have a journal of their own.
     async fn flush(&mut self, kind: JournalKind) -> Handled {
         let mut appends: Vec<_> = self.waiting.extract_if(.., |own| own.kind == kind).collect();
-        // A request that gave up on deferring its records has had them analyzed.
-        appends.retain(|append| kind == JournalKind::Analyzed || !append.reply.is_closed());
+        appends.retain(|append| append.on_timeout == OnTimeout::Queue || !append.reply.is_closed());
         let frames: Vec<Frame> =
             appends.iter().flat_map(|append| append.frames.iter().cloned()).collect();
         if frames.is_empty() {
@@ -72,11 +81,10 @@ impl Writer {
             archive.is_stalled.store(false, Ordering::Relaxed);
 
             let result = room.and(written);
-            for Append { frames, reply, token, .. } in appends {
+            for Append { frames, on_timeout, reply, token, .. } in appends {
                 drop(token);
-                // A request that has stopped waiting may have been acknowledged.
                 let is_unheard = reply.send(result.clone()).is_err();
-                if is_unheard && result.is_err() && kind == JournalKind::Analyzed {
+                if is_unheard && result.is_err() && on_timeout == OnTimeout::Queue {
                     catalog.record_loss(&frames);
                     catalog.update_gap_marker();
                 }
