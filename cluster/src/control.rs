@@ -117,6 +117,8 @@ pub enum ControlRequest {
     Revocations,
     /// Like [`Self::ListFindings`], with [`FindingQuery::skips_settled`].
     ListUnsettledFindings(Box<FindingQuery>),
+    /// Returns the retention of closed findings that the node is configured with.
+    Retention,
 }
 
 /// A response on the control lane.
@@ -178,6 +180,7 @@ pub enum ControlResponse {
     Conflict,
     Sites(Box<SitesView>),
     Revocations(coordination::control_log::Revocations),
+    Retention(Duration),
 }
 
 /// The cause of a [`ControlResponse::Refused`], as far as callers act on it.

@@ -177,7 +177,7 @@ impl ReplicaStorage {
         })
     }
 
-    /// Sets the retention of closed findings. The leader's value applies to the cluster.
+    /// Sets the retention of closed findings. The longest of all members applies to the cluster.
     #[must_use]
     pub fn with_retention(mut self, retention: Duration) -> Self {
         self.retention = retention;

@@ -4,6 +4,7 @@
 //! are removed, is agreed in the control log.
 
 use super::{Inner, LocalNode};
+use crate::control::{self, ControlRequest, ControlResponse};
 use crate::coordinator::limits::ROUND_TIMEOUT;
 use crate::replication::{
     ClusterView, ClusterViewFn, GossipPeer, ReplicaStorage, Replication, WallClock,
@@ -13,7 +14,10 @@ use coordination::clock::Replica;
 use coordination::control_log::Node;
 use coordination::findings::gc::GcFloor;
 use coordination::retention::Retention;
+use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
+use std::time::Duration;
+use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 pub(super) fn new_replication(
@@ -61,17 +65,26 @@ async fn run_gc(inner: &Inner) {
     let consensus = &inner.consensus;
     let replication = &inner.replication;
     let interval = replication.gc_interval();
-    let next_command = || {
-        let policy = inner.with_tenant_log(Retention::committed);
-        replication.next_floor_command(policy.findings_days)
+    let next_command = |configured: Duration| {
+        let policy = inner.with_tenant_log(Retention::committed).findings_days;
+        let retention = policy.map_or(configured, |days| Duration::from_hours(24) * days);
+        replication.next_floor_command(retention)
     };
+    let mut retentions = BTreeMap::new();
 
     loop {
         sleep(interval).await;
 
         // A legal hold suspends retention.
         let is_held = inner.with_tenant_log(|log| log.privacy().holds().len() > 0);
-        if is_held || consensus.leader_term().is_none() || next_command().is_none() {
+        if is_held || consensus.leader_term().is_none() {
+            continue;
+        }
+
+        // What is deleted must not depend on which node happens to lead.
+        update_retentions(inner, &mut retentions).await;
+        let longest = retentions.values().copied().fold(replication.retention(), Duration::max);
+        if next_command(longest).is_none() {
             continue;
         }
 
@@ -80,7 +93,7 @@ async fn run_gc(inner: &Inner) {
         if consensus.read_linearizable(ROUND_TIMEOUT, |_| ()).await.is_err() {
             continue;
         }
-        let Some(command) = next_command() else { continue };
+        let Some(command) = next_command(longest) else { continue };
 
         // The result takes effect through the control log.
         if let Ok(reply) = consensus.propose(inner.new_request(command), ROUND_TIMEOUT).await
@@ -88,6 +101,28 @@ async fn run_gc(inner: &Inner) {
             && let Some(rejection) = reply.rejection()
         {
             tracing::info!(%rejection, "postponed removal of closed findings");
+        }
+    }
+}
+
+/// Asks the other members for their retention. One that does not answer keeps its last value.
+async fn update_retentions(inner: &Inner, retentions: &mut BTreeMap<u64, Duration>) {
+    let mut peers = inner.with_tenant_log(|log| log.nodes().members().clone());
+    peers.remove(&inner.me.id);
+    retentions.retain(|id, _| peers.contains_key(id));
+
+    let mut calls = JoinSet::new();
+    for (id, node) in peers {
+        let transport = Arc::clone(&inner.transport);
+        calls.spawn(async move {
+            let request = ControlRequest::Retention;
+            (id, control::call(&transport, &node.address, &request, ROUND_TIMEOUT).await)
+        });
+    }
+
+    for (id, response) in calls.join_all().await {
+        if let Ok(ControlResponse::Retention(retention)) = response {
+            retentions.insert(id, retention);
         }
     }
 }

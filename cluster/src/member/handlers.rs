@@ -354,6 +354,7 @@ impl Inner {
             }
             ControlRequest::CompareTimingProfile(theirs) => self.compare_profile(caller, &theirs),
             ControlRequest::Capabilities => ControlResponse::Capabilities(self.capabilities()),
+            ControlRequest::Retention => ControlResponse::Retention(self.replication.retention()),
             ControlRequest::Snapshot => done(self.consensus.snapshot().await?),
             ControlRequest::Heartbeat(beat) => self.on_heartbeat(caller, *beat),
             ControlRequest::LoadReport(report) => self.on_load_report(caller, *report),

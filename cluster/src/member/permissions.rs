@@ -30,6 +30,7 @@ pub(super) fn required(request: &ControlRequest) -> Permission {
         | ControlRequest::Capabilities
         | ControlRequest::Sites
         | ControlRequest::Revocations
+        | ControlRequest::Retention
         | ControlRequest::CompareTimingProfile(_) => return Permission::Read,
         // No role permits these: their handlers accept only nodes.
         ControlRequest::ReserveNodeId { .. }

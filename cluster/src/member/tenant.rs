@@ -144,6 +144,7 @@ pub(super) const fn is_open_to_tenants(request: &ControlRequest) -> bool {
         | Request::LegacyModelsCall(_)
         | Request::Barred
         | Request::Revocations
+        | Request::Retention
         | Request::ListLabelledFindings(_)
         | Request::LegacyActorsCall(_)
         | Request::Exceptions

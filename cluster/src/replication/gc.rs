@@ -55,9 +55,8 @@ impl Replication {
     }
 
     /// Returns the command that raises the floor, if one is due. Call this on the leader after it
-    /// has applied all committed entries. The days of the cluster's policy replace this node's own.
-    pub fn next_floor_command(&self, policy_days: Option<u32>) -> Option<Command> {
-        let retention = policy_days.map_or(self.retention, |days| Duration::from_hours(24) * days);
+    /// has applied all committed entries.
+    pub fn next_floor_command(&self, retention: Duration) -> Option<Command> {
         let view = self.cluster_view();
         self.apply_floor(&view);
 
@@ -66,6 +65,11 @@ impl Replication {
         let shared = lock(&self.shared);
         let floor = shared.state.next_floor(now, retention, &view.members(), &reachable)?;
         Some(Command::RaiseGcFloor { expected: shared.state.floor(), floor })
+    }
+
+    /// Returns the retention of closed findings that this node is configured with.
+    pub const fn retention(&self) -> Duration {
+        self.retention
     }
 
     /// Returns the interval at which to call [`Self::next_floor_command`].

@@ -208,7 +208,7 @@ impl Default for DetectionConfig {
 #[serde(deny_unknown_fields, default)]
 pub struct FindingsConfig {
     /// The days for which closed findings are retained, 1 to 3,660, unless
-    /// `retention.findings_days` is set. Defaults to 400. The leader's value applies.
+    /// `retention.findings_days` is set. Defaults to 400. The longest of all nodes applies.
     pub retention_days: Option<u32>,
 }
 

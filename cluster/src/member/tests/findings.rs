@@ -316,3 +316,30 @@ async fn non_members_and_forged_records_are_rejected() {
     assert_eq!((eu.status().threats.records, eu.status().threats.refused), (2, before + 2));
     wait_converged(&[&eu, &ap], 2).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn leader_keeps_findings_as_long_as_any_member_would() {
+    const LONGEST_SECS: i64 = 3_600;
+    let mut world = World::new();
+    world.sync_interval.min = Duration::from_millis(100);
+    world.sync_interval.max = Duration::from_millis(300);
+    world.retention = Duration::from_secs(3);
+    let leader = world.node("eu-1", 1, 1, &[]).await;
+    timeout(TIMEOUT, leader.wait_admitted()).await.unwrap();
+    world.retention = Duration::from_secs(LONGEST_SECS as u64);
+    let follower = world.join("us-1", "eu-1").await;
+
+    let closing = TriageUpdate { status: Some(TriageStatus::Closed), ..TriageUpdate::default() };
+    leader.replication().merge(records(0..2)).await.unwrap();
+    for (n, age_secs) in [(0, LONGEST_SECS), (1, 60)] {
+        leader.replication().apply_triage(record(n).id, &closing).await.unwrap();
+        wait_converged(&[&leader, &follower], 2).await;
+        // The first finding is still within the longer period when the second is closed.
+        world.wall.fetch_add((age_secs - 30) * 1_000_000, Ordering::SeqCst);
+    }
+
+    wait_collected(&world, &[&leader, &follower], 1).await;
+    let now = Timestamp::from_micros(world.wall.load(Ordering::SeqCst));
+    let floor = leader.status().threats.floor.unwrap();
+    assert!(now.since(floor) >= LONGEST_SECS as f64, "{floor:?} at {now:?}");
+}
