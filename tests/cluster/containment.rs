@@ -280,7 +280,7 @@ fn protection_holds_under_other_names() {
 }
 
 #[test]
-fn plan_for_a_role_session_names_and_checks_the_whole_role() {
+fn plan_for_a_role_session_names_the_session_and_checks_the_role() {
     let cluster = Cluster::start();
     let sample = cluster.run("playbook sample deny-in-iam");
     std::fs::write(cluster.dir().join("sample.json"), sample).unwrap();
@@ -297,7 +297,7 @@ fn plan_for_a_role_session_names_and_checks_the_whole_role() {
         let account = format!("principal=arn:aws:sts::123456789012:assumed-role/{session}");
         let (Ok(plan) | Err(plan)) =
             try_run(cluster.dir(), &["respond", "plan", "deny in iam", "--set", &account]);
-        assert!(plan.contains("the whole IAM role"), "{plan}");
+        assert!(plan.contains("in the IAM role") && !plan.contains("whole"), "{plan}");
         assert_eq!(plan.contains("is protected"), is_protected, "{plan}");
     }
 }

@@ -79,12 +79,14 @@ def check_user_of_finding(cluster: Cluster, iam: BaseClient) -> None:
 def check_role_sessions(cluster: Cluster, iam: BaseClient) -> None:
     started = time.time()
     session = f"arn:aws:sts::{ACCOUNT}:assumed-role/deploy/job-7"
-    revocation = expect_run(cluster, "revoke iam sessions", f"--set=principal={session}", "deploy revoked")
+    revocation = expect_run(cluster, "revoke iam sessions", f"--set=principal={session}", "deploy/job-7 revoked")
 
     [name] = iam.list_role_policies(RoleName="deploy")["PolicyNames"]
     [statement] = iam.get_role_policy(RoleName="deploy", PolicyName=name)["PolicyDocument"]["Statement"]
     cutoff = datetime.fromisoformat(statement["Condition"]["DateLessThan"]["aws:TokenIssueTime"])
     assert started < cutoff.timestamp() <= time.time() + 30, statement
+    role_id = iam.get_role(RoleName="deploy")["Role"]["RoleId"]
+    assert statement["Condition"]["StringEquals"] == {"aws:userid": f"{role_id}:job-7"}, statement
 
     undo(cluster, revocation)
     assert not iam.list_role_policies(RoleName="deploy")["PolicyNames"]

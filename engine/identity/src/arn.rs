@@ -14,6 +14,8 @@ pub struct PrincipalArn<'a> {
     account: &'a str,
     pub kind: PrincipalKind,
     pub name: &'a str,
+    /// The name of the session, if the ARN is that of an assumed role.
+    pub session: Option<&'a str>,
 }
 
 impl<'a> PrincipalArn<'a> {
@@ -22,13 +24,13 @@ impl<'a> PrincipalArn<'a> {
         let parts: Vec<&str> = text.splitn(6, ':').collect();
         let ["arn", _, "iam" | "sts", "", account, resource] = parts[..] else { return None };
 
-        match resource.split('/').collect::<Vec<_>>()[..] {
-            ["user", .., name] => Some(Self { account, kind: PrincipalKind::User, name }),
-            ["role", .., name] | ["assumed-role", name, _] => {
-                Some(Self { account, kind: PrincipalKind::Role, name })
-            }
-            _ => None,
-        }
+        let (kind, name, session) = match resource.split('/').collect::<Vec<_>>()[..] {
+            ["user", .., name] => (PrincipalKind::User, name, None),
+            ["role", .., name] => (PrincipalKind::Role, name, None),
+            ["assumed-role", name, session] => (PrincipalKind::Role, name, Some(session)),
+            _ => return None,
+        };
+        Some(Self { account, kind, name, session })
     }
 
     /// Returns whether `other` is an ARN of the same user or role.

@@ -1,4 +1,5 @@
-//! Cuts off an IAM user or role with an inline policy that denies every action.
+//! Cuts off an IAM user or role with an inline policy that denies every action. The ARN of a
+//! role's session limits the denial to the sessions of that name.
 //!
 //! IAM can neither disable a principal nor end a session, but a denial overrides all permissions.
 //! The policy's name contains the key of the action request, so a retry finds the policy, and each
@@ -52,6 +53,9 @@ impl Operation for DenyPolicy {
             Scope::CurrentSessions => "Revoke the sessions of",
         };
         let target = match PrincipalArn::parse(&self.name) {
+            Some(PrincipalArn { name, session: Some(session), .. }) => {
+                format!("{session:?} in the IAM role {name:?}")
+            }
             Some(arn) if arn.kind == PrincipalKind::Role => {
                 format!("the whole IAM role {:?} (from {:?})", arn.name, self.name)
             }
@@ -73,15 +77,16 @@ impl DenyPolicy {
 
         // A retry overwrites the policy of the first attempt.
         let mut params = policy_params(&principal, attempt.key());
-        params["PolicyDocument"] = self.document(attempt.now)?.to_string().into();
+        params["PolicyDocument"] = self.document(&principal, attempt.now)?.to_string().into();
         let reply = self.iam.change(replay, &operation("put", &principal), &params)?;
         replay.verify(&reply, |replay| self.has_policy(replay, &principal, attempt.key()))?;
 
         let actuator = attempt.actuator();
         let arn = principal.arn;
+        let target = if self.session().is_some() { &self.name } else { &arn };
         let description = match self.scope {
-            Scope::Everything => format!("{actuator}: all access denied to {arn}"),
-            Scope::CurrentSessions => format!("{actuator}: sessions of {arn} revoked"),
+            Scope::Everything => format!("{actuator}: all access denied to {target}"),
+            Scope::CurrentSessions => format!("{actuator}: sessions of {target} revoked"),
         };
         Ok(attempt.effect(description, UndoToken::Principal { arn }))
     }
@@ -111,13 +116,21 @@ impl DenyPolicy {
         Ok(self.iam.read(replay, &operation("get", principal), &params)?.is_some())
     }
 
-    fn document(&self, now: Timestamp) -> Result<Value, String> {
+    fn session(&self) -> Option<&str> {
+        PrincipalArn::parse(&self.name)?.session
+    }
+
+    fn document(&self, principal: &Principal, now: Timestamp) -> Result<Value, String> {
         let mut statement = json!({ "Effect": "Deny", "Action": "*", "Resource": "*" });
+        if let Some(session) = self.session() {
+            let user_id = format!("{}:{session}", principal.id);
+            statement["Condition"]["StringEquals"] = json!({ "aws:userid": user_id });
+        }
         if self.scope == Scope::CurrentSessions {
             let cutoff = jiff::Timestamp::from_second(now.secs() + PROPAGATION_SECS)
                 .map_err(|error| format!("the node's clock is wrong: {error}"))?;
-            statement["Condition"] =
-                json!({ "DateLessThan": { "aws:TokenIssueTime": cutoff.to_string() } });
+            statement["Condition"]["DateLessThan"] =
+                json!({ "aws:TokenIssueTime": cutoff.to_string() });
         }
         Ok(json!({ "Version": "2012-10-17", "Statement": [statement] }))
     }
