@@ -16,6 +16,7 @@ pub use budget::EffectBudget;
 pub use entry::ProtectedEntry;
 pub(crate) use entry::is_host_name;
 pub(crate) use url::host;
+pub use url::is_loopback;
 
 use domain::Text;
 use identity::{PrincipalArn, local_name, may_be_same_host};

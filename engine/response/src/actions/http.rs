@@ -11,11 +11,11 @@ use super::task::{Attempt, Operation, UndoAttempt};
 use super::{AppliedEffect, IoReply, IoRequest, Progress, UndoToken, redact_urls};
 use crate::action_request::ActionKey;
 use crate::document::{Http, Target};
-use crate::safety::{PolicyViolation, SafetyPolicy, is_host_name};
+use crate::safety::{PolicyViolation, SafetyPolicy, is_host_name, is_loopback};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use std::fmt;
-use std::net::Ipv6Addr;
+use std::net::{IpAddr, Ipv6Addr};
 
 const SAFE_METHODS: [&str; 3] = ["GET", "HEAD", "OPTIONS"];
 
@@ -69,6 +69,7 @@ impl HttpCall {
         }
 
         if let Some(value) = authorization(server)? {
+            check_not_implicitly_plain(server)?;
             call.set_default_header("authorization", value);
         }
         if matches!(call.body.first(), Some(b'{' | b'[')) {
@@ -220,12 +221,26 @@ fn origin(server: &Target) -> Result<Option<String>, String> {
     Ok(Some(format!("{scheme}://{host}{port}")))
 }
 
+/// Refuses credentials for a remote server whose port alone turns TLS off. Only a URL that starts
+/// with `http://` may do that.
+fn check_not_implicitly_plain(server: &Target) -> Result<(), String> {
+    let has_url = server.addresses("url").any(|url| !url.is_empty());
+    let (Some(host), Some(port)) = (host(server)?, port(server)?) else { return Ok(()) };
+    if has_url || is_loopback(&host) || !PLAIN_PORTS.contains(&port) {
+        return Ok(());
+    }
+    Err(format!(
+        "port {port} would send the credentials without TLS: give the server a `url` that starts \
+         with https://, or with http:// to allow that"
+    ))
+}
+
 pub(super) fn host(server: &Target) -> Result<Option<String>, String> {
     let kinds = ["dname", "ipv4", "ipv6"];
     let Some(host) = kinds.into_iter().find_map(|kind| server.addresses(kind).next()) else {
         return Ok(None);
     };
-    if host.parse::<std::net::IpAddr>().is_err() && !is_host_name(host) {
+    if host.parse::<IpAddr>().is_err() && !is_host_name(host) {
         return Err(format!("invalid host name or IP address {host:?}"));
     }
     Ok(Some(host.to_owned()))

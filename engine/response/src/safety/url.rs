@@ -1,4 +1,11 @@
-//! Extracts the host that blocking a URL would affect.
+//! The hosts that URLs and addresses name.
+
+use std::net::IpAddr;
+
+/// Returns whether a name or an address stands for the local machine.
+pub fn is_loopback(host: &str) -> bool {
+    host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+}
 
 /// Returns the host of a URL with an optional scheme, such as `shop.example` for
 /// `https://shop.example:8443/a?b`. A backslash ends the authority, as in browsers.

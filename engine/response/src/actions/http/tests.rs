@@ -132,3 +132,24 @@ fn non_idempotent_request_is_sent_at_most_once() {
     assert_eq!(send(get, true, response(200)), Progress::Done("ok".into()));
     assert!(matches!(send(get, false, IoReply::Lost("reset".into())), Progress::Failed(_)));
 }
+
+#[test]
+fn credentials_go_without_tls_only_if_the_url_says_so() {
+    let http = Http { command: "GET /a HTTP/1.1".into(), ..Http::default() };
+    for (address, port, is_allowed) in [
+        (json!({ "dname": ["api.example"] }), "8080", false),
+        (json!({ "ipv4": ["192.0.2.1"] }), "80", false),
+        (json!({ "dname": ["api.example"] }), "8443", true),
+        (json!({ "ipv4": ["127.0.0.1"] }), "8080", true),
+        (json!({ "dname": ["api.example"], "url": ["http://api.example:8080"] }), "8080", true),
+    ] {
+        let mut server = server(json!({ "type": "http-api", "name": "api", "address": address }));
+        server.port = Some(port.into());
+        let token = Some(Secret("t".into()));
+        server.authentication = Some(Authentication { token, ..Authentication::default() });
+
+        let built = HttpCall::new(&http, &server, &key("one"), "application/json");
+
+        assert_eq!(built.is_ok(), is_allowed, "{address}, port {port}");
+    }
+}
