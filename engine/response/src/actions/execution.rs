@@ -110,12 +110,7 @@ impl ActionExecution {
         site: &SiteConfig,
         now: Timestamp,
     ) -> Result<Self, Error> {
-        let tasks = if effects.is_empty() {
-            tasks(action, site, now)?
-        } else {
-            tasks_of_effects(action, &effects, site, now)?
-        };
-
+        let tasks = tasks_of_effects(action, &effects, site, now)?;
         let done = tasks.len();
         let execution = Self::from_tasks(playbook, ExecutionMode::First, tasks);
         Ok(Self { effects, done, direction: Direction::Undoing, ..execution })

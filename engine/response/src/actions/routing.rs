@@ -44,6 +44,11 @@ pub enum Error {
          node now: add an integration of its type for that place, and undo again"
     )]
     MovedActuator { name: String, location: String },
+    #[error(
+        "integration {0} has no `place`, so it would change any one of the cluster's machines: \
+         name the host in `response.toml`"
+    )]
+    Unplaced(String),
     #[error("integration {actuator} cannot {operation}")]
     Unsupported { actuator: String, operation: &'static str },
     #[error("program {0:?} is not declared: add it under `[site.programs]`")]
@@ -61,11 +66,18 @@ pub fn tasks(
     site: &SiteConfig,
     now: Timestamp,
 ) -> Result<Vec<ActuatorTask>, Error> {
-    route(request, site, now, || built_in_actuators(&request.agent, site))
+    route(request, site, now, || {
+        let actuators = built_in_actuators(&request.agent, site)?;
+        let is_used = |name: &&str| actuators.iter().any(|(used, _)| used == name);
+        match site.unplaced_actuators().find(is_used) {
+            Some(name) => Err(Error::Unplaced(name.into())),
+            None => Ok(actuators),
+        }
+    })
 }
 
 /// Returns the tasks that have left `effects`. The request's agent may stand for other actuators by
-/// now, so it is not consulted.
+/// now, so it is consulted only if there are none, because the request's outcome is unknown.
 pub(super) fn tasks_of_effects(
     request: &ActionRequest,
     effects: &[AppliedEffect],
@@ -73,6 +85,10 @@ pub(super) fn tasks_of_effects(
     now: Timestamp,
 ) -> Result<Vec<ActuatorTask>, Error> {
     route(request, site, now, || {
+        if effects.is_empty() {
+            return built_in_actuators(&request.agent, site);
+        }
+
         let mut actuators = Vec::new();
         for name in effects.iter().map(|effect| effect.actuator.as_str()) {
             match site.actuators.get(name) {

@@ -1,6 +1,6 @@
 //! A site's actuator configuration.
 
-use super::host::Endpoint;
+use super::host::{Endpoint, ExecutionHost};
 use super::program::Program;
 use super::replay::{Replay, into_progress};
 use super::task::ActuatorDriver;
@@ -30,6 +30,9 @@ pub struct SiteConfig {
     /// The programs that `program` commands may run, by name.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub programs: BTreeMap<String, Program>,
+    /// Whether runs can execute on more than one machine. The node sets it.
+    #[serde(skip)]
+    pub has_several_machines: bool,
 }
 
 /// A setting that would make a response fail. Users know actuators as integrations.
@@ -55,6 +58,7 @@ impl Default for SiteConfig {
             longest_minutes: 7 * 24 * 60,
             bash: false,
             programs: BTreeMap::new(),
+            has_several_machines: false,
         }
     }
 }
@@ -71,6 +75,13 @@ impl SiteConfig {
             }
         }
         policy
+    }
+
+    /// Returns the actuators that would change whichever machine happens to execute a run.
+    pub fn unplaced_actuators(&self) -> impl Iterator<Item = &str> {
+        let is_unplaced = |actuator: &Actuator| self.has_several_machines && actuator.is_local();
+        let unplaced = self.actuators.iter().filter(move |(_, actuator)| is_unplaced(actuator));
+        unplaced.map(|(name, _)| name.as_str())
     }
 
     /// Rejects a configuration that would fail when it is used.
@@ -105,6 +116,16 @@ impl SiteConfig {
 }
 
 impl Actuator {
+    /// Returns whether it changes the machine of the node that executes the run.
+    const fn is_local(&self) -> bool {
+        let place = match self {
+            Self::Nftables(firewall) => &firewall.place,
+            Self::Accounts(accounts) => &accounts.place,
+            _ => return false,
+        };
+        matches!(place, ExecutionHost::Here)
+    }
+
     /// Checks the credentials and rights, and returns the problems. No request changes anything.
     pub fn probe(&self, replies: &[IoReply]) -> Progress<Vec<String>> {
         into_progress(self.driver().probe(&mut Replay::new(replies)))

@@ -10,7 +10,7 @@ use super::{POLL_INTERVAL, ResponseService};
 use domain::lock;
 use formatting::visible;
 use futures_util::future::join_all;
-use response::actions::{Actuator, IoReply, IoRequest, Progress, redact_urls};
+use response::actions::{Actuator, Error, IoReply, IoRequest, Progress, redact_urls};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -71,6 +71,10 @@ impl ResponseService {
     }
 
     async fn probe(&self, name: &str, actuator: &Actuator) -> Vec<String> {
+        if self.site().is_some_and(|site| site.unplaced_actuators().any(|other| other == name)) {
+            return vec![Error::Unplaced(name.into()).to_string()];
+        }
+
         let mut replies = Vec::new();
         loop {
             match actuator.probe(&replies) {

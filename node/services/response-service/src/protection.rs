@@ -10,7 +10,7 @@ use super::ResponseService;
 use coordination::control_log::ControlLog;
 use domain::lock;
 use response::actions::SiteConfig;
-use response::safety::ProtectedEntry;
+use response::safety::{ProtectedEntry, is_loopback};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
@@ -32,12 +32,12 @@ pub(super) enum Lookup {
     New,
 }
 
-fn node_hosts(log: &ControlLog) -> Vec<ProtectedEntry> {
+fn node_hosts(log: &ControlLog) -> BTreeSet<String> {
     log.nodes()
         .members()
         .values()
         .filter_map(|node| node.address.rsplit_once(':'))
-        .filter_map(|(host, _)| host.trim_matches(['[', ']']).parse().ok())
+        .map(|(host, _)| host.trim_matches(['[', ']']).to_owned())
         .collect()
 }
 
@@ -46,7 +46,9 @@ impl ResponseService {
     /// it cannot be read.
     pub(super) fn site(&self) -> Option<SiteConfig> {
         let mut site = self.config()?.site.clone();
-        site.safety.nodes.extend(self.deps.control_log.read(node_hosts)?);
+        let hosts = self.deps.control_log.read(node_hosts)?;
+        site.has_several_machines = hosts.iter().filter(|host| !is_loopback(host)).count() > 1;
+        site.safety.nodes.extend(hosts.iter().filter_map(|host| host.parse().ok()));
 
         let resolutions = lock(&self.resolutions);
         let is_unresolved =
