@@ -17,9 +17,6 @@ const FORMAT: u32 = 3;
 /// The format without `quote_commands`, which every member can read during an upgrade.
 const FORMAT_WITHOUT_QUOTES: u32 = 2;
 
-/// The format of release 0.1.0. It is still written for settings that the release can read.
-const LEGACY_FORMAT: u32 = 1;
-
 /// A notification channel to add.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
@@ -82,24 +79,14 @@ impl ChannelSpec {
         }
     }
 
-    /// Returns whether release 0.1.0 can read these settings.
-    pub fn is_legacy(&self) -> bool {
-        self.tls.is_default()
-            && self.batch_size.is_none()
-            && self.filter.query.is_none()
-            && !self.filter.incidents
-            && self.target.settings().is_legacy()
-    }
-
     /// Returns the features that every member needs to read these settings.
     pub(crate) fn required_features(&self) -> impl Iterator<Item = Feature> {
-        let for_options = (!self.is_legacy()).then_some(Feature::Integrations);
         let for_events = match &self.target {
             Channel::Webhook(webhook) => webhook.required_feature(),
             _ => None,
         };
         let for_quotes = self.quote_commands.then_some(Feature::QuotedCommands);
-        [for_options, for_events, for_quotes, self.filter.required_feature()].into_iter().flatten()
+        [for_events, for_quotes, self.filter.required_feature()].into_iter().flatten()
     }
 
     /// Refuses a channel that reaches the node's files or networks, unless its tenant may.
@@ -179,11 +166,7 @@ impl ChannelConfig {
         }
         spec.check()?;
 
-        let format = match &spec {
-            spec if spec.quote_commands => FORMAT,
-            spec if spec.is_legacy() => LEGACY_FORMAT,
-            _ => FORMAT_WITHOUT_QUOTES,
-        };
+        let format = if spec.quote_commands { FORMAT } else { FORMAT_WITHOUT_QUOTES };
         Ok(Self { format, name: name.into(), added: now.millis(), salt, by: by.into(), spec })
     }
 
@@ -254,6 +237,8 @@ mod tests {
         let debug = format!("{config:?}");
         assert!(!debug.contains("MfKQ") && !debug.contains("path-secret"), "{debug}");
         assert!(ChannelConfig::read("other", &config.text()).is_err());
+        let first = ChannelConfig { format: 1, ..config };
+        assert_eq!(ChannelConfig::read("soc", &first.text()).unwrap(), first);
         let later = r#"{"format": 4, "all": "is different"}"#;
         assert!(
             ChannelConfig::read("soc", later.as_bytes())

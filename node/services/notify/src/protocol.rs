@@ -158,11 +158,6 @@ pub trait NotificationChannel {
     fn oauth(&self) -> Option<OAuthClient> {
         None
     }
-
-    /// Returns whether release 0.1.0 can read these settings.
-    fn is_legacy(&self) -> bool {
-        true
-    }
 }
 
 /// A channel's delivery interface.

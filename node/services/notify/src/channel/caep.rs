@@ -186,11 +186,6 @@ impl NotificationChannel for CaepChannel {
     fn destination(&self) -> String {
         url_host(self.url.expose())
     }
-
-    /// Returns false, because release 0.1.0 does not know this type of channel.
-    fn is_legacy(&self) -> bool {
-        false
-    }
 }
 
 impl RiskChannel for CaepChannel {

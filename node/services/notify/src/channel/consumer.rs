@@ -30,9 +30,4 @@ impl NotificationChannel for ConsumerChannel {
     fn destination(&self) -> String {
         format!("API client {}", self.reader)
     }
-
-    /// Returns false, because release 0.1.0 does not know this type of channel.
-    fn is_legacy(&self) -> bool {
-        false
-    }
 }

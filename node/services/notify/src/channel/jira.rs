@@ -355,11 +355,6 @@ impl NotificationChannel for JiraChannel {
     fn destination(&self) -> String {
         format!("{}, project {}", url_host(&self.url), self.project)
     }
-
-    /// Returns whether release 0.1.0, which lacks these options, can read the settings.
-    fn is_legacy(&self) -> bool {
-        !self.data_center && self.fields.is_empty() && self.transition.is_none()
-    }
 }
 
 impl HumanChannel for JiraChannel {

@@ -157,11 +157,6 @@ impl NotificationChannel for MailChannel {
     fn oauth(&self) -> Option<OAuthClient> {
         self.oauth.clone()
     }
-
-    /// Returns whether release 0.1.0, which lacks these options, can read the settings.
-    fn is_legacy(&self) -> bool {
-        self.oauth.is_none() && self.greeting.is_none()
-    }
 }
 
 impl HumanChannel for MailChannel {

@@ -126,11 +126,6 @@ impl NotificationChannel for SentinelChannel {
             refresh_token: None,
         })
     }
-
-    /// Returns false, because release 0.1.0 does not know this type of channel.
-    fn is_legacy(&self) -> bool {
-        false
-    }
 }
 
 impl MachineChannel for SentinelChannel {

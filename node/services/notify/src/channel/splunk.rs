@@ -142,11 +142,6 @@ impl NotificationChannel for SplunkChannel {
     fn destination(&self) -> String {
         url_host(&self.url)
     }
-
-    /// Returns whether release 0.1.0, which lacks this option, can read the settings.
-    fn is_legacy(&self) -> bool {
-        self.format.is_none()
-    }
 }
 
 impl MachineChannel for SplunkChannel {

@@ -90,11 +90,6 @@ impl NotificationChannel for SyslogChannel {
     fn destination(&self) -> String {
         self.server.clone()
     }
-
-    /// Returns whether release 0.1.0, which lacks this option, can read the settings.
-    fn is_legacy(&self) -> bool {
-        self.framing.is_none()
-    }
 }
 
 impl MachineChannel for SyslogChannel {

@@ -225,12 +225,6 @@ impl NotificationChannel for WebhookChannel {
     fn destination(&self) -> String {
         url_host(self.url.expose())
     }
-
-    /// Returns whether release 0.1.0, which lacks these options, can read the settings. Other
-    /// settings are refused until all nodes are upgraded.
-    fn is_legacy(&self) -> bool {
-        self.authentication.is_none() && self.events.is_empty()
-    }
 }
 
 impl MachineChannel for WebhookChannel {
