@@ -359,6 +359,23 @@ mod tests {
     }
 
     #[test]
+    fn frozen_copy_lacks_later_frames() {
+        let dir = tempfile::tempdir().unwrap();
+        let vault = vault::Vault::mount(&[dir.path().to_owned()], Default::default());
+        let mut journal = Journal::open(&dir.path().join("a.journal"), AREA).unwrap();
+        journal.start_generation(1);
+        assert!(journal.append(b"before").unwrap());
+
+        let file = vault.open_files()[0].upgrade().unwrap();
+        let copy_to = file.freeze(&mut || {}).unwrap();
+        assert!(journal.append(b"after").unwrap());
+        let copy = dir.path().join("copy.journal");
+        copy_to(&copy).unwrap();
+
+        assert_eq!(Journal::open(&copy, AREA).unwrap().replay(1).unwrap(), [b"before"]);
+    }
+
+    #[test]
     fn reopened_file_replays_frames() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("a.journal");
