@@ -411,6 +411,7 @@ def check_install(release: Release) -> None:
     assert (release.kubelet.ready(EU).main.root / "run/watchfire/tls/ca.key").read_text() == ""
     invite = re.search(r"wf (access invite .*)", notes)[1].split()
     assert release.exec(*invite).startswith("https://127.0.")
+    assert "--role shipper --site eu" in notes, notes
 
 
 def check_pod_security(release: Release) -> None:
