@@ -81,7 +81,7 @@ async fn run_gc(inner: &Inner) {
             continue;
         }
 
-        // What is deleted must not depend on which node happens to lead.
+        // A change of leader must not shorten the retention.
         update_retentions(inner, &mut retentions).await;
         let longest = retentions.values().copied().fold(replication.retention(), Duration::max);
         if next_command(longest).is_none() {

@@ -56,7 +56,7 @@ impl<'a> Line<'a> {
         line
     }
 
-    /// Says what acted and for whom, for readers who must not see secrets. It uses only fields that
+    /// Describes the step for readers without access to secrets. It uses only the fields that
     /// hold a name, because a command, script, URL or message may have a password anywhere.
     pub fn names_only(&self) -> String {
         let Parties { account, source, .. } = &self.step.parties;

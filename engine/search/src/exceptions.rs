@@ -30,7 +30,7 @@ fn compile(query: &Query) -> Result<Filter, QueryError> {
 }
 
 /// Prepares stored exceptions for matching. One whose filter was misread when it was stored
-/// suppresses nothing, because nobody has confirmed what it would suppress now.
+/// suppresses nothing, because its corrected meaning has not been reviewed.
 pub fn compile_exceptions(all: impl IntoIterator<Item = Exception>) -> Exceptions {
     Exceptions::new(all, |text| Some(Arc::new(compile(&Query::parse_stored(text).ok()?).ok()?)))
 }

@@ -198,7 +198,7 @@ struct Parser<'a> {
     now: Timestamp,
     tests: Vec<Test>,
     words: usize,
-    /// What to write instead of the first word that does not select what it seems to.
+    /// The correction for the first misleading word.
     misreading: Option<String>,
 }
 

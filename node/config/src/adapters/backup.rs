@@ -9,7 +9,7 @@
 //! 2. The small files, such as read positions. If they lag behind the databases, the restored node
 //!    repeats some work. If they were ahead, it would skip some.
 //! 3. The databases, as of one instant.
-//! 4. What the archive has gained meanwhile, because the databases say that it has arrived.
+//! 4. The archive's newer records, because the databases count them as received.
 
 mod databases;
 mod layout;

@@ -17,7 +17,7 @@ pub enum ArchiveFile {
     Segment,
     /// Says that the records of a journal or segment have yet to be analyzed.
     Pending,
-    /// Says what else has been done to a segment.
+    /// Records a segment's further processing.
     Marker,
     /// Lists the segments of all nodes, and so reveals those that are missing.
     Inventory,

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use tokio::sync::oneshot;
 
-/// What becomes of frames that the writer does not store in time.
+/// The handling of frames that the writer does not store in time.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum OnTimeout {
     /// The request fails, and its caller keeps the records.

@@ -69,7 +69,7 @@ fn removals(audit: &AuditLog) -> BTreeMap<Text, Timestamp> {
     requests.into_iter().map(|(at, user)| (user, at)).collect()
 }
 
-/// Returns the user whom an operator's command has removed, or whom an API request was to remove.
+/// Returns the user named by a removal, either an operator's command or an API request.
 fn user_to_remove(entry: &AuditEntry) -> Option<Text> {
     if *entry.action == *"RemovePerson" {
         return entry.detail.strip_prefix("done: remove user ").map(Text::from);

@@ -1,6 +1,6 @@
 //! Tells the backslashes of a Windows path from those that escape.
 //!
-//! Whoever writes escapes doubles every other backslash. So a value with a single one, such as
+//! A value with escapes has every other backslash doubled. So a value with a single one, such as
 //! `C:\Windows\*`, is a path as Windows shows it: `\*` is a separator and a wildcard, and
 //! `\\server` begins with two backslashes.
 
@@ -50,8 +50,8 @@ fn runs(value: &str) -> impl Iterator<Item = Run<'_>> {
     })
 }
 
-/// Returns the text before the `\*` or `\?` of a value that has no separator to tell what that
-/// means: a drive, a server or one name, as in `C:\*`, `\\files\*` and `CORP\*`.
+/// Returns the text before the `\*` or `\?` of a value that has no separator to settle its
+/// meaning: a drive, a server or one name, as in `C:\*`, `\\files\*` and `CORP\*`.
 fn doubtful_root(value: &str) -> Option<&str> {
     if runs(value).any(|run| run.is_separator()) {
         return None;

@@ -1,4 +1,4 @@
-//! Narrows a proposed exception to the *activities* of its findings: who did what, and from where.
+//! Narrows a proposed exception to the *activities* of its findings: actor, action and origin.
 //!
 //! A finding about a domain controller covers every administrator there. Without a filter, calling
 //! one change expected would hide the same change by an intruder.
@@ -37,7 +37,7 @@ const OBJECT_FIELDS: [&str; 14] = [
 ];
 
 /// The programs that do whatever their command line says, so that it is a part of the activity.
-/// Those of other programs are left out, because they are where passwords are most often found.
+/// Those of other programs are left out, because they often contain passwords.
 const INTERPRETERS: [&str; 12] = [
     "powershell",
     "pwsh",
