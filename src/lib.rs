@@ -10,8 +10,7 @@ use commands::simulate;
 use commands::{
     access, actors, audit, backup, bench, bundle, ca, cluster, config, detect, evaluate,
     exceptions, explain, findings, forecast, generate, incidents, indicators, join, label,
-    learning, models, node, notify, playbook, region, respond, rules, send, site, train, up,
-    workload,
+    learning, node, notify, playbook, region, respond, rules, send, site, train, up, workload,
 };
 use coordination::control_log::tenants::{DEFAULT_TENANT, check_tenant_name};
 use observability::logging::LineFormat;
@@ -151,9 +150,6 @@ enum Command {
     Context(commands::context::ContextCommand),
     /// Train a model bundle on known-good logs
     Train(train::Arguments),
-    /// Superseded by `bundle inspect`
-    #[command(hide = true)]
-    Models(models::Arguments),
     /// Forecast hourly counts from a table, or of findings and events
     Forecast(Box<forecast::Arguments>),
     /// Generate reproducible logs with labelled attack campaigns
@@ -183,7 +179,7 @@ enum Command {
     /// Rank hosts and accounts by risk, or explain one score
     Risk(Box<commands::risk::Arguments>),
     /// List and triage findings
-    #[command(subcommand, alias = "threats")]
+    #[command(subcommand)]
     Findings(Box<findings::FindingsCommand>),
     /// Inspect and compare model bundles, and roll them out to a cluster or back
     #[command(subcommand)]
@@ -237,7 +233,7 @@ enum Command {
     #[command(subcommand)]
     Privacy(commands::privacy::PrivacyCommand),
     /// Collect evidence for a SOC 2, PCI DSS or GDPR audit, as PDF and CSV
-    #[command(name = "evidence", alias = "report")]
+    #[command(name = "evidence")]
     Report(commands::report::Arguments),
     /// Export a cluster's archive as plain Parquet files
     #[command(subcommand)]
@@ -369,7 +365,6 @@ fn run(command: Command, verbose: bool) -> Result<ExitCode> {
         Command::Indicators(command) => return indicators::run(&command),
         Command::Context(command) => commands::context::run(&command)?,
         Command::Train(arguments) => return block_on(train::run(arguments)),
-        Command::Models(arguments) => models::run(&arguments)?,
         Command::Evaluate(command) => return evaluate::run(&command),
         Command::Forecast(arguments) => return forecast::run(&arguments),
         Command::Generate(arguments) => generate::run(&arguments)?,

@@ -10,8 +10,7 @@
 //! | Accepting a name that the cluster does not know | `--allow-unknown` | |
 //! | Discarding something else that is in the way | `--replace` | |
 //!
-//! Scripts depend on superseded spellings such as `--days 90`, so these stay as hidden aliases. For
-//! their sake, a duration without a unit is read in the unit that the option used to have.
+//! A duration without a unit is read in the [`TimeUnit`] of its option.
 
 use crate::exit;
 use crate::prompt::{ClusterArgs, Output};
@@ -50,19 +49,17 @@ pub struct AllNodesArgs {
     pub common: ClusterArgs,
 }
 
-/// The output format of a command that also accepts the superseded `--json`.
+/// The output format of a command that needs no cluster.
 #[derive(Args, Clone)]
 pub struct FormatArgs {
     /// Output format
     #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
     output: Output,
-    #[arg(long, hide = true, conflicts_with = "output")]
-    json: bool,
 }
 
 impl FormatArgs {
     pub fn is_json(&self) -> bool {
-        self.json || self.output == Output::Json
+        self.output == Output::Json
     }
 }
 

@@ -81,7 +81,7 @@ def run(*command: str | Path) -> bytes:
 def reported_servers(watchfire: str, log: Path) -> set[str]:
     """Returns the targets of the C2 findings that `detect` reports."""
     servers = set()
-    for line in run(watchfire, "detect", log, "--no-state", "--quiet", "--output", "-").splitlines():
+    for line in run(watchfire, "detect", log, "--no-state", "--quiet", "--out", "-").splitlines():
         finding = json.loads(line)
         if finding["unmapped"]["watchfire"]["class"] == "command_and_control":
             servers |= {evidence.get("dst_endpoint", {}).get("ip") for evidence in finding["evidences"]}
@@ -90,7 +90,7 @@ def reported_servers(watchfire: str, log: Path) -> set[str]:
 
 def read_channels(watchfire: str, log: Path) -> Iterator[Channel]:
     with tempfile.TemporaryDirectory() as state:
-        records = json.loads(run(watchfire, "parsers", "explain", log, "--json", "--limit=1000000", "--state", state))
+        records = json.loads(run(watchfire, "parsers", "explain", log, "--output=json", "--limit=1000000", "--state", state))
 
     by_channel = defaultdict(list)
     for record in records:

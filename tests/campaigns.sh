@@ -32,7 +32,7 @@ declare -A class=(
 # Titles of the findings in seed $1 with the campaigns $2..., one a line: "Network Scan: 10.0.0.1"
 titles() {
     "$watchfire" generate --out logs --seed "$1" "${options[@]}" "${@:2}" >/dev/null
-    "$watchfire" detect logs --no-state --quiet --output found.ndjson >/dev/null
+    "$watchfire" detect logs --no-state --quiet --out found.ndjson >/dev/null
     { grep -o '"title":"[^"]*: [^"]*"' found.ndjson || true; } | cut -d'"' -f4 | sort -u
     rm -rf logs found.ndjson
 }

@@ -104,7 +104,7 @@ class Context:
         with tempfile.TemporaryDirectory(dir=self.work) as directory:
             output = Path(directory, "findings.ndjson")
             state = [] if "--state" in arguments else ["--no-state"]
-            options = [*state, "--json", "--output", str(output)]
+            options = [*state, "--output=json", "--out", str(output)]
             command: list[Argument] = [self.binary, "detect", "--allow-incomplete", *options]
             # Some public data sets have damaged logs, which the summary counts.
             summary = self.run([*command, *arguments], exit_codes=exit_codes)

@@ -16,6 +16,7 @@ use coordination::control_log::{AccessControl, CommandReply, CommandRequest, Reg
 use coordination::directives::RegionDirective;
 use coordination::features::FeatureLevel;
 use coordination::lease::{self, LeaseRenewal, ReleasedLease};
+use domain::codec::Retired;
 use domain::exception::Exception;
 use domain::{FindingId, codec};
 use serde::{Deserialize, Serialize};
@@ -43,12 +44,21 @@ pub(crate) const NO_MEMBER: &str = "no member";
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum ControlRequest {
     /// Returns the node's status. The control log's `digest` reads the entire state.
-    Status { digest: bool },
+    Status {
+        digest: bool,
+    },
     /// Reserves an id for a new node that will listen on `address`. Leader only.
-    ReserveNodeId { address: String },
+    ReserveNodeId {
+        address: String,
+    },
     /// Admits a listening node that has an id, or readmits it after a restart. With `votes`, it
     /// becomes a voter. Leader only.
-    Join { id: u64, address: String, incarnation: u64, votes: bool },
+    Join {
+        id: u64,
+        address: String,
+        incarnation: u64,
+        votes: bool,
+    },
     /// Proposes a command. Followers forward it to the leader.
     Propose(Box<CommandRequest>),
     /// Makes the named member a voter. Leader only.
@@ -60,11 +70,16 @@ pub enum ControlRequest {
     /// Triggers a snapshot of the control log.
     Snapshot,
     /// Returns the control log's flags: the local, possibly stale ones unless `linearizable`.
-    Flags { linearizable: bool },
+    Flags {
+        linearizable: bool,
+    },
     /// Lists findings from the node's replica.
     ListFindings(Box<FindingQuery>),
     /// Applies a triage update to a finding, on any node.
-    Triage { id: FindingId, update: Box<TriageUpdate> },
+    Triage {
+        id: FindingId,
+        update: Box<TriageUpdate>,
+    },
     /// Delivers a heartbeat.
     Heartbeat(Box<Heartbeat>),
     /// Renews leases. Leader only.
@@ -76,15 +91,16 @@ pub enum ControlRequest {
     /// Like [`Self::PlacementStatus`], but leader only.
     LeaderPlacementStatus,
     /// Plans the moves that setting or clearing a region's directive would cause. Leader only.
-    PreviewMoves { region: String, order: Option<RegionDirective> },
-    /// A call in the format of older releases; see [`crate::rpc`].
-    LegacyModelsCall(Vec<u8>),
+    PreviewMoves {
+        region: String,
+        order: Option<RegionDirective>,
+    },
+    Retired1(Retired),
     /// Lists the barred names. Leader only.
     Barred,
     /// Lists the findings that an analyst has classified, from the node's replica.
     ListLabelledFindings(Box<FindingQuery>),
-    /// A call of the service `actors` in the format of older releases.
-    LegacyActorsCall(Vec<u8>),
+    Retired2(Retired),
     /// Exchanges the names of the Raft timing profiles of caller and callee.
     CompareTimingProfile(String),
     /// Lists the exceptions. Leader only.
@@ -92,24 +108,33 @@ pub enum ControlRequest {
     /// Lists the users and tokens. Leader only.
     Access,
     /// Reads the audit log, skipping the first `after` entries. Leader only.
-    Audit { after: u64 },
+    Audit {
+        after: u64,
+    },
     /// Lists the findings in the node's replica that a log contributed to from offset `start`.
     /// `source` is a [`coordination::findings::SourceCount::source`].
-    ListFindingsFromSource { source: u64, start: u64, query: Box<FindingQuery> },
+    ListFindingsFromSource {
+        source: u64,
+        start: u64,
+        query: Box<FindingQuery>,
+    },
     /// Lists the region scopes of users and tokens. Leader only.
     RegionScopes,
     /// The node's release and feature level. See [`capabilities`].
     Capabilities,
     /// As [`Self::Triage`], unless the finding's triage has changed since the caller read `seen`.
     /// Only nodes send it; any node passes it on to the leader.
-    TriageIfUnchanged { seen: Box<ReplicatedFinding>, update: Box<TriageUpdate> },
+    TriageIfUnchanged {
+        seen: Box<ReplicatedFinding>,
+        update: Box<TriageUpdate>,
+    },
     /// Calls a service of the node; see [`crate::rpc`].
     Call {
         service: String,
         #[serde(with = "serde_bytes")]
         body: Vec<u8>,
     },
-    /// Delivers a node's measurements. It is sent only once all members support sites.
+    /// Delivers a node's measurements.
     LoadReport(Box<LoadReport>),
     /// Returns the node's view of the sites.
     Sites,
@@ -153,15 +178,13 @@ pub enum ControlResponse {
     },
     PlacementStatus(Box<PlacementStatus>),
     MovePreview(Box<MovePreview>),
-    /// The opaque response to [`ControlRequest::LegacyModelsCall`].
-    Models(Vec<u8>),
+    Retired1(Retired),
     /// The barred node names and the barred operator names.
     Barred {
         nodes: Vec<String>,
         operators: Vec<String>,
     },
-    /// The opaque response to [`ControlRequest::LegacyActorsCall`].
-    Actors(Vec<u8>),
+    Retired2(Retired),
     /// The name of the node's Raft timing profile.
     Profile(String),
     Exceptions(Vec<Exception>),
@@ -337,32 +360,18 @@ pub(crate) async fn call_node(
     Ok(decode(&response)?)
 }
 
-/// Returns the capabilities of the node at `address`; `node` is its id, or 0 for any. The level of
-/// a release that advertises none is inferred from the requests that it can decode.
-pub fn capabilities<'a>(
-    transport: &'a Transport,
-    address: &'a str,
+/// Returns the capabilities of the node at `address`; `node` is its id, or 0 for any.
+pub async fn capabilities(
+    transport: &Transport,
+    address: &str,
     node: u64,
     within: Duration,
-) -> BoxFuture<'a, Result<Capabilities, Error>> {
-    Box::pin(async move {
-        let deadline = Instant::now() + within;
-        match call_node(transport, address, node, &ControlRequest::Capabilities, within).await? {
-            ControlResponse::Capabilities(capabilities) => return Ok(capabilities),
-            response if response.is_undecodable() => {}
-            ControlResponse::Refused(reason) => return Err(Error::Refused(reason)),
-            other => return Err(Error::Refused(format!("unexpected response: {other:?}"))),
-        }
-
-        // The node has level 1 (`BASE`) or 2 (`LEGACY`). `RegionScopes` is the newest request of
-        // level 2, so it tells them apart. Even a refusal shows that the node decoded it.
-        let left = deadline.saturating_duration_since(Instant::now());
-        let response =
-            call_node(transport, address, node, &ControlRequest::RegionScopes, left).await?;
-        let level =
-            if response.is_undecodable() { FeatureLevel::BASE } else { FeatureLevel::LEGACY };
-        Ok(Capabilities { release: None, level })
-    })
+) -> Result<Capabilities, Error> {
+    match call_node(transport, address, node, &ControlRequest::Capabilities, within).await? {
+        ControlResponse::Capabilities(capabilities) => Ok(capabilities),
+        ControlResponse::Refused(reason) => Err(Error::Refused(reason)),
+        other => Err(Error::Refused(format!("unexpected response: {other:?}"))),
+    }
 }
 
 /// Minimum timeout per node, even if others remain: one handshake over the slowest link.

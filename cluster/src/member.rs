@@ -262,9 +262,6 @@ impl Member {
 
             inner.replication.set_cluster_view(cluster_view(Arc::downgrade(&inner)));
             inner.transport.set_authorizer(authorization::ControlLogAuthorizer::new(&inner));
-            // Nodes of older releases do not understand requests that carry a trace context.
-            let reader = ControlLogReader(Arc::downgrade(&inner));
-            inner.transport.propagate_traces_if(move || reader.supports(Feature::TraceContext));
 
             if bootstrap {
                 let first = BTreeMap::from([(inner.me.id, inner.me.address.clone())]);

@@ -2,9 +2,8 @@
 //!
 //! A subsystem implements [`Service`] and adds itself to the node's [`Registry`]. Clients use
 //! [`call`]. The registry decodes each request, checks the caller's permission and encodes the
-//! result. Nodes of older releases have no registry; `legacy` translates to and from their formats.
+//! result.
 
-pub(crate) mod legacy;
 mod registry;
 
 pub use registry::Registry;
@@ -17,7 +16,6 @@ use serde::de::DeserializeOwned;
 use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::Instant;
 
 /// A subsystem that handles requests from operators and other nodes.
 pub trait Service: Send + Sync + 'static {
@@ -96,8 +94,7 @@ pub enum Error {
     OutcomeUnknown(String),
 }
 
-/// The prefix of an unknown outcome. Older releases have a single variant for all failures, so
-/// the prefix carries the distinction through their formats.
+/// The prefix that marks an unknown outcome where a failure travels as text.
 const OUTCOME_UNKNOWN: &str = "outcome unknown; it may have been applied: ";
 
 impl Error {
@@ -139,7 +136,7 @@ pub fn call<'a, S: Service>(
     })
 }
 
-/// Sends an encoded request, and again in the legacy format if the node cannot decode it.
+/// Sends an encoded request.
 fn call_raw<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -148,22 +145,13 @@ fn call_raw<'a>(
     timeout: Duration,
 ) -> BoxFuture<'a, Result<Vec<u8>, Error>> {
     Box::pin(async move {
-        let deadline = Instant::now() + timeout;
-        let request = ControlRequest::Call { service: service.to_owned(), body: body.clone() };
-        let mut response = control::call(transport, address, &request, timeout).await?;
-        if response.is_undecodable()
-            && let Some(request) = legacy::wrap_request(service, body)
-        {
-            let remaining = deadline.saturating_duration_since(Instant::now());
-            response = control::call(transport, address, &request, remaining).await?;
-        }
-
-        match response {
+        let request = ControlRequest::Call { service: service.to_owned(), body };
+        match control::call(transport, address, &request, timeout).await? {
             ControlResponse::CallResult(body) => Ok(body),
-            older if older.is_undecodable() => Err(Error::Unsupported(address.to_owned())),
+            refusal if refusal.is_undecodable() => Err(Error::Unsupported(address.to_owned())),
             ControlResponse::Refused(reason) => Err(Error::from_reason(reason)),
             ControlResponse::Unknown(cause) => Err(Error::OutcomeUnknown(cause)),
-            other => legacy::unwrap_response(other),
+            other => Err(Error::unexpected(&other)),
         }
     })
 }

@@ -75,15 +75,6 @@ pub trait ClusterView: Send + Sync {
 
     fn owner(&self, shard: usize) -> Option<Owner>;
 
-    /// Returns the owner of every shard. All shards of a workload get the same owner, even if it
-    /// moves during the call, because processed input is recorded per workload, not per shard.
-    fn owners(&self) -> Vec<Option<Owner>> {
-        let mut workloads: BTreeMap<u32, Owner> = BTreeMap::new();
-        let mut first_seen =
-            |owner: Owner| workloads.entry(owner.workload).or_insert(owner).clone();
-        (0..self.shards()).map(|shard| self.owner(shard).map(&mut first_seen)).collect()
-    }
-
     /// Returns whether this node currently holds the lease for a workload.
     fn has_lease(&self, workload: u32) -> bool;
 
@@ -98,13 +89,9 @@ pub trait ClusterView: Send + Sync {
         self.leased_workloads().get(&owner.workload).copied()
     }
 
-    /// Returns whether events are routed by site. During an upgrade they are routed by entity.
+    /// Returns whether the sites may be created and used. They may not before the control log is
+    /// loaded, nor while a member is older than the previous release.
     fn has_sites(&self) -> bool {
-        false
-    }
-
-    /// Returns whether a member runs a release that lacks `feature`.
-    fn lacks(&self, _feature: Feature) -> bool {
         false
     }
 
@@ -246,10 +233,6 @@ impl ClusterView for MemberClusterView {
         self.view.supports(Feature::Sites)
     }
 
-    fn lacks(&self, feature: Feature) -> bool {
-        !self.view.supports(feature)
-    }
-
     fn flag(&self, name: &str) -> Option<Text> {
         self.view.read(|log| log.settings().flags().get(name).cloned()).flatten()
     }
@@ -283,12 +266,11 @@ impl ClusterView for MemberClusterView {
 
     fn analysis_epochs(&self) -> BTreeMap<u32, u64> {
         let mut epochs = self.ownership.analysis_epochs();
-        // With sites, the other workloads receive no events.
-        self.view.read(|log| {
-            if log.supports(Feature::Sites) {
-                epochs.retain(|workload, _| log.sites().all().contains_key(workload));
-            }
-        });
+        // The other workloads receive no events.
+        let is_site =
+            |workload: &u32| self.view.read(|log| log.sites().all().contains_key(workload));
+        let has_sites = self.has_sites();
+        epochs.retain(|workload, _| has_sites && is_site(workload) == Some(true));
         epochs
     }
 
@@ -352,61 +334,5 @@ impl ClusterView for MemberClusterView {
             present.filter(|(id, member)| member.admitted && **id != self.me.id).map(peer).collect()
         });
         peers.unwrap_or_default()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::sync::atomic::{AtomicU64, Ordering};
-
-    /// Two workloads of four shards each, whose owner changes on every lookup.
-    #[derive(Default)]
-    struct ChurningView(AtomicU64);
-
-    impl ClusterView for ChurningView {
-        fn node_id(&self) -> u64 {
-            0
-        }
-
-        fn region(&self) -> String {
-            String::new()
-        }
-
-        fn shards(&self) -> usize {
-            8
-        }
-
-        fn owner(&self, shard: usize) -> Option<Owner> {
-            let node = self.0.fetch_add(1, Ordering::Relaxed);
-            Some(Owner { workload: shard as u32 / 4, node, address: String::new() })
-        }
-
-        fn has_lease(&self, _: u32) -> bool {
-            true
-        }
-
-        fn leased_workloads(&self) -> BTreeMap<u32, u64> {
-            BTreeMap::new()
-        }
-
-        fn is_assigned(&self, _: u32) -> bool {
-            true
-        }
-
-        fn regions_of(&self, _: u32) -> Option<WorkloadRegions> {
-            None
-        }
-
-        fn peers(&self) -> Vec<Peer> {
-            Vec::new()
-        }
-    }
-
-    #[test]
-    fn owners_are_consistent_within_a_moving_workload() {
-        let owners = ChurningView::default().owners();
-        let nodes: Vec<u64> = owners.into_iter().flatten().map(|owner| owner.node).collect();
-        assert_eq!(nodes, [0, 0, 0, 0, 4, 4, 4, 4]);
     }
 }

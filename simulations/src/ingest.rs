@@ -7,7 +7,7 @@
 use crate::experiment::WorkloadKind;
 use crate::journal::{GroundTruth, JournalEvent, Operation, OperationResult};
 use crate::operations::{describe_event, pick_node};
-use crate::plan::{FaultAction, Plan, SECOND};
+use crate::plan::{Plan, SECOND};
 use cluster::transport::Transport;
 use coordination::control_log::sites::default_site;
 use coordination::findings::ReplicatedFinding;
@@ -162,12 +162,10 @@ pub fn sender<'a>(
     nodes.rotate_left(home);
     nodes.sort_by_key(|(_, node)| node.region != region);
 
-    // An upgrade starts from an older release, which does not know sites.
-    let is_upgrade = plan.has_fault(|action| matches!(action, FaultAction::Upgrade(..)));
     SingleLogSender {
         transport,
         nodes: nodes.into_iter().map(|(address, _)| address).collect(),
-        site: (!is_upgrade).then(|| default_site(&plan.regions[region]).into()),
+        site: Some(default_site(&plan.regions[region]).into()),
         source,
         durability: Durability::Region,
         options: options(),

@@ -99,7 +99,7 @@ pub struct KeyArgs {
     #[arg(long, value_name = "SITE")]
     site: Option<String>,
     /// Lifetime of the key
-    #[arg(long = "for", alias = "days", value_name = "DURATION")]
+    #[arg(long = "for", value_name = "DURATION")]
     #[arg(default_value = "90d", value_parser = TimeUnit::DAYS.whole::<u16>(1..=3650))]
     days: u16,
     #[command(flatten)]

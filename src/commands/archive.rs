@@ -32,7 +32,7 @@ pub enum ArchiveCommand {
 #[derive(Args)]
 pub struct ExportArgs {
     /// Directory for the files
-    #[arg(long = "out", alias = "to", value_name = "DIR")]
+    #[arg(long = "out", value_name = "DIR")]
     to: PathBuf,
     /// Start of the period: a time, a date or an age such as 7d [default: all records]
     #[arg(long, value_name = "TIME")]

@@ -32,7 +32,7 @@ pub enum BackupCommand {
         #[command(flatten)]
         node: NodeArgs,
         /// Directory to create for the backup
-        #[arg(long = "out", alias = "to", value_name = "DIR")]
+        #[arg(long = "out", value_name = "DIR")]
         to: PathBuf,
         /// Leave out the archived log records; after a restore, searches name them as missing
         #[arg(long)]

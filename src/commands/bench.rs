@@ -54,7 +54,7 @@ pub struct Arguments {
     #[arg(long, default_value = "3", requires = "jobs")]
     rounds: NonZeroU16,
     /// With --jobs: time that the mixed logs span; the other inputs are in proportion
-    #[arg(long = "duration", alias = "hours", value_name = "DURATION")]
+    #[arg(long = "duration", value_name = "DURATION")]
     #[arg(default_value = "10h", value_parser = TimeUnit::HOURS.fractional())]
     #[arg(requires = "jobs")]
     hours: f64,

@@ -98,7 +98,7 @@ pub struct IssueArgs {
     #[arg(long, value_name = "NAME", requires = "operator")]
     tenant: Option<String>,
     /// Lifetime of the certificate
-    #[arg(long = "for", alias = "days", value_name = "DURATION")]
+    #[arg(long = "for", value_name = "DURATION")]
     #[arg(default_value = "90d", value_parser = TimeUnit::DAYS.whole::<u64>(1..=3650))]
     days: u64,
     #[command(flatten)]

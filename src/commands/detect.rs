@@ -9,6 +9,7 @@ use crate::dates::DateArgs;
 use crate::networks::NetworkArgs;
 use crate::options::IncompleteArgs;
 use crate::parser_files::ParserArgs;
+use crate::prompt::Output;
 use crate::prompt::{parse_severity, plain_style, print_styled, progress_bar, stdout_style};
 use crate::{exit, paths, runtime};
 use admin::FindingSource;
@@ -86,7 +87,7 @@ pub struct Arguments {
     #[command(flatten)]
     context: super::context::ContextArgs,
     /// Disable the built-in rules
-    #[arg(long, alias = "no-shipped-rules")]
+    #[arg(long)]
     no_built_in_rules: bool,
     /// Turn these models off, separated by commas
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
@@ -125,12 +126,9 @@ pub struct Arguments {
     /// Analyze only the events before this time
     #[arg(long, value_name = "TIME", conflicts_with_all = ["follow", "listen"])]
     until: Option<String>,
-    /// Format of the summary: text or json
-    #[arg(long, value_name = "FORMAT", default_value = "text")]
-    output: PathBuf,
-    /// Superseded by --output json
-    #[arg(long, hide = true)]
-    json: bool,
+    /// Format of the summary
+    #[arg(long, value_enum, value_name = "FORMAT", default_value_t = Output::Text)]
+    output: Output,
     /// Exit with code 3 when an incident is at least this severe: low, medium, high or critical
     #[arg(long, value_name = "SEVERITY", value_parser = parse_severity)]
     fail_on: Option<Severity>,
@@ -184,30 +182,11 @@ impl Arguments {
     }
 
     fn is_json(&self) -> bool {
-        self.json || self.output == Path::new("json")
-    }
-
-    /// Returns the value of `--output` if it is not a format: the superseded spelling of `--out`.
-    fn output_as_file(&self) -> Option<&Path> {
-        let is_format = matches!(self.output.to_str(), Some("text" | "json"));
-        (!is_format).then_some(self.output.as_path())
-    }
-
-    fn findings_file(&self) -> Option<&Path> {
-        self.out.as_deref().or(self.output_as_file())
+        self.output == Output::Json
     }
 }
 
 pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
-    let names_two_files = arguments.out.is_some() && arguments.output_as_file().is_some();
-    anyhow::ensure!(!names_two_files, "--output must be text or json");
-    if let Some(name @ ("ndjson" | "jsonl" | "csv")) = arguments.output.to_str() {
-        eprintln!(
-            "watchfire: writing findings to a file named {name}; the formats of --output are text \
-             and json, and --out names a file"
-        );
-    }
-
     let follow = arguments.follows();
     let outputs = Arc::new(Outputs::new(&arguments)?);
     let Prepared { mut request, only_shipped, is_fully_loaded } = prepare(&arguments, &outputs)?;
@@ -454,7 +433,7 @@ fn print_summary(
     verbose: bool,
     only_shipped: bool,
 ) -> Result<()> {
-    let findings_use_stdout = arguments.findings_file().is_some_and(|path| path.as_os_str() == "-");
+    let findings_use_stdout = arguments.out.as_deref().is_some_and(|path| path.as_os_str() == "-");
     let text = if arguments.is_json() {
         format!("{:#}\n", terminal::json(report))
     } else {

@@ -103,7 +103,7 @@ pub struct AddArgs {
       value_parser = parse_lifetime)]
     length: f64,
     /// Last day, or exact expiry time, in UTC: 2026-03-01 or 2026-03-01T12:00:00Z
-    #[arg(long = "expires", alias = "until", value_name = "TIME", value_parser = parse_expiry)]
+    #[arg(long = "expires", value_name = "TIME", value_parser = parse_expiry)]
     until: Option<Timestamp>,
     #[command(flatten)]
     place: ExceptionStoreArgs,

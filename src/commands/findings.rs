@@ -4,17 +4,16 @@ mod output;
 
 use crate::backend::{Backend, BackendArgs, default_cluster};
 use crate::options::IncompleteArgs;
-use crate::prompt::{Output, emit, print, print_json, print_styled, stdout_style};
+use crate::prompt::{Output, emit, print, print_json};
 use admin::{FindingSource, Gathered, ServedFinding, resolve_assignee};
 use anyhow::Result;
 use bootstrap::{FindingQuery, ReplicatedFinding, TriageStatus, TriageUpdate};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
-use domain::{Classification, Severity, Text};
+use domain::{Severity, Text};
 use formatting::{number, plural};
 use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::FindingView;
 use report::evidence::rules_json;
-use report::terminal::{incident_json, incidents};
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -47,10 +46,6 @@ pub enum FindingsCommand {
     List(ListArgs),
     /// Show all details of a finding
     Show(ShowArgs),
-    /// Group open findings into incidents, with recommended actions
-    // Superseded by `incidents list` and `incidents show`.
-    #[command(hide = true)]
-    Incidents(IncidentsArgs),
     /// Set a finding's status, assignee or severity
     #[command(after_help = SET_HELP)]
     Set(SetArgs),
@@ -127,18 +122,6 @@ pub struct ListArgs {
 pub(super) const PAGE_SIZE: usize = 50;
 
 #[derive(Args)]
-pub struct IncidentsArgs {
-    /// Maximum number of incidents [default: 50 as text, all as JSON]
-    #[arg(long, value_name = "N")]
-    limit: Option<usize>,
-    /// Number of incidents to skip
-    #[arg(long, value_name = "N", default_value_t = 0)]
-    offset: usize,
-    #[command(flatten)]
-    common: CommonArgs,
-}
-
-#[derive(Args)]
 pub struct ShowArgs {
     /// Finding ID, or a prefix of at least six digits
     #[arg(value_name = "ID")]
@@ -170,20 +153,9 @@ impl From<StatusArg> for TriageStatus {
     }
 }
 
-/// An analyst's classification.
-#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum ClassificationArg {
-    /// A true positive
-    Tp,
-    /// A false positive
-    Fp,
-    /// Remove the classification
-    None,
-}
-
 #[derive(Args)]
 #[command(group = ArgGroup::new("changes").required(true).multiple(true)
-    .args(["status", "assignee", "unassign", "classification", "severity"]))]
+    .args(["status", "assignee", "unassign", "severity"]))]
 pub struct SetArgs {
     /// Finding ID, or a prefix of at least six digits
     #[arg(value_name = "ID")]
@@ -198,10 +170,6 @@ pub struct SetArgs {
     /// Remove the assignee
     #[arg(long)]
     unassign: bool,
-    /// Classify the finding as a true or false positive; the models learn from it
-    // Superseded by `label`.
-    #[arg(long, value_enum, hide = true)]
-    classification: Option<ClassificationArg>,
     /// Override the detected severity; `none` removes the override
     #[arg(long, value_name = "LEVEL", value_parser = parse_severity_override)]
     severity: Option<SeverityArg>,
@@ -233,15 +201,10 @@ impl SetArgs {
     /// clears it.
     fn triage_update(&self) -> TriageUpdate {
         let status = self.status.map(Into::into);
-        let classification = self.classification.map(|choice| match choice {
-            ClassificationArg::Tp => Some(Classification::TruePositive),
-            ClassificationArg::Fp => Some(Classification::FalsePositive),
-            ClassificationArg::None => None,
-        });
         let given = self.assignee.as_deref().map(|name| Some(name.into()));
         let assignee = given.or(self.unassign.then_some(None));
         let severity = self.severity.map(|SeverityArg(level)| level);
-        TriageUpdate { status, assignee, classification, severity }
+        TriageUpdate { status, assignee, classification: None, severity }
     }
 }
 
@@ -249,7 +212,6 @@ pub async fn run(command: &FindingsCommand) -> Result<ExitCode> {
     match command {
         FindingsCommand::Show(args) => return show(args).await,
         FindingsCommand::List(args) => list(args).await?,
-        FindingsCommand::Incidents(args) => show_incidents(args).await?,
         FindingsCommand::Set(args) => set(args).await?,
     }
     Ok(ExitCode::SUCCESS)
@@ -311,35 +273,6 @@ async fn show(args: &ShowArgs) -> Result<ExitCode> {
     let text = || format!("{}as seen by {node}", output::details(&record, &examples));
     emit(args.common.output, &view, text)?;
     Ok(args.incomplete.exit_code(missing.is_empty()))
-}
-
-async fn show_incidents(args: &IncidentsArgs) -> Result<()> {
-    let (findings, _) = args.common.place.open(None).await?;
-    let all = findings.incidents().await?;
-
-    let is_json = args.common.output == Output::Json;
-    let limit = args.limit.unwrap_or(if is_json { usize::MAX } else { PAGE_SIZE });
-    let from = args.offset.min(all.len());
-    let to = from.saturating_add(limit).min(all.len());
-
-    if is_json {
-        return print_json(&all[from..to].iter().map(incident_json).collect());
-    }
-    if all.is_empty() {
-        return print("no open findings\n");
-    }
-    let page = incidents(&all[from..to], &stdout_style());
-    print_styled(&(page + &page_note(from, to - from, all.len())))
-}
-
-/// Returns the note below a page of incidents. It is empty if the page shows all of them.
-pub(super) fn page_note(offset: usize, shown: usize, total: usize) -> String {
-    if shown == total {
-        return String::new();
-    }
-    let end = offset + shown;
-    let next = if end < total { format!("; next page: --offset {end}") } else { String::new() };
-    format!("\n{shown} of {} incidents{next}\n", number(total as u64))
 }
 
 /// Returns the full name of an assignee, and warns if the cluster has no such user. A `current`

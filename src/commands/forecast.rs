@@ -81,7 +81,7 @@ pub struct Arguments {
     #[arg(long, default_value = "1h", value_name = "DURATION")]
     step: String,
     /// CSV file for the forecasts; `-` is standard output
-    #[arg(long = "out", alias = "output", value_name = "FILE")]
+    #[arg(long = "out", value_name = "FILE")]
     output: Option<PathBuf>,
     /// Write an HTML report with history, forecasts, intervals and past forecasts
     #[arg(long, value_name = "HTML")]

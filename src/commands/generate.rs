@@ -37,7 +37,7 @@ pub struct Arguments {
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// Time that the logs span
-    #[arg(long = "duration", alias = "hours", value_name = "DURATION")]
+    #[arg(long = "duration", value_name = "DURATION")]
     #[arg(default_value = "10h", value_parser = TimeUnit::HOURS.fractional())]
     hours: f64,
     /// Start of the logs: a date, a time, an age such as 10h, or a Unix time in seconds

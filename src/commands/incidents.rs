@@ -3,7 +3,7 @@
 
 mod timeline;
 
-use super::findings::{PAGE_SIZE, StatusArg, check_assignee, page_note, print_warning};
+use super::findings::{PAGE_SIZE, StatusArg, check_assignee, print_warning};
 use crate::backend::{Backend, BackendArgs, default_cluster};
 use crate::options::IncompleteArgs;
 use crate::prompt::{Output, emit, emit_field, print, print_json, print_styled, stdout_style};
@@ -13,7 +13,7 @@ use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueP
 use clap::{ArgGroup, Args, Subcommand};
 use cluster::transport::{Permission, Resource};
 use domain::{FindingId, Severity, Text};
-use formatting::{plural, time, truncate, visible};
+use formatting::{number, plural, time, truncate, visible};
 use incidents::{
     Action, Activity, Annotation, ClosingReason, CommentId, HistoryItem, IncidentId,
     IncidentRecord, Update,
@@ -401,6 +401,16 @@ async fn list(args: &ListArgs) -> Result<()> {
     }
     let note = page_note(args.offset, page.len(), all.len());
     print(&(table(page) + &note))
+}
+
+/// Returns the note below a page of incidents. It is empty if the page shows all of them.
+fn page_note(offset: usize, shown: usize, total: usize) -> String {
+    if shown == total {
+        return String::new();
+    }
+    let end = offset + shown;
+    let next = if end < total { format!("; next page: --offset {end}") } else { String::new() };
+    format!("\n{shown} of {} incidents{next}\n", number(total as u64))
 }
 
 fn table<'a>(page: impl Iterator<Item = &'a IncidentRecord>) -> String {

@@ -54,7 +54,7 @@ pub enum LearningCommand {
 #[derive(Args)]
 pub struct SetArgs {
     /// Time between cycles [initially: 24h]
-    #[arg(long = "every", alias = "hours", value_name = "DURATION")]
+    #[arg(long = "every", value_name = "DURATION")]
     #[arg(value_parser = TimeUnit::HOURS.whole::<u32>(0..=u32::MAX))]
     hours: Option<u32>,
     /// Number of new labels that triggers an early cycle [initially: 20]

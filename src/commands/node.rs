@@ -137,9 +137,8 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
         println!("ready: {} is a member", status.name);
         was_ready.set(true);
         if !arguments.end_when_ready {
-            // With `--while-stdin`, the parent process issues the first invitation. An
-            // existing cluster gets none either, since its nodes may run an older release
-            // that cannot read invitations.
+            // With `--while-stdin`, the parent process issues the first invitation. An existing
+            // cluster has had its own.
             announce_api(&running, arguments.found && !while_stdin).await;
             std::future::pending::<()>().await;
         }

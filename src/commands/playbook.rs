@@ -79,9 +79,6 @@ pub struct ReplayArgs {
     /// Earliest findings: a date, a time or an age, rounded up to whole days before now
     #[arg(long, value_name = "TIME", default_value = "30d")]
     since: String,
-    /// Superseded by --since
-    #[arg(long, hide = true, conflicts_with = "since")]
-    days: Option<u32>,
     /// Value of a playbook's external variable that findings do not supply (repeatable)
     #[arg(long = "set", value_name = "NAME=VALUE", value_parser = parse_variable)]
     values: Vec<(String, String)>,
@@ -236,7 +233,7 @@ async fn replay(args: &ReplayArgs) -> Result<()> {
     let playbook = args.playbook.clone();
     let now = admin::now();
     let age_secs = now.since(parse_time(&args.since, now)?).round();
-    let days = args.days.unwrap_or((age_secs / api::limits::SECS_PER_DAY).ceil() as u32);
+    let days = (age_secs / api::limits::SECS_PER_DAY).ceil() as u32;
 
     // A missing `.json` file is reported as such, instead of being taken for a playbook's name.
     let is_file = Path::new(&playbook).is_file() || playbook.ends_with(".json");

@@ -17,7 +17,7 @@ use clap::{Args, Subcommand};
 use coordination::control_log::{PrivacyChange, Rejection};
 use coordination::roles::Role;
 use domain::Text;
-use erasure::{Erasure, Hold, LEGACY_PROFILE_KEYS, MAX_LEAD_SECS, Subject};
+use erasure::{Erasure, Hold, MAX_LEAD_SECS, Subject};
 use formatting::{plural, time, visible};
 use privacy::{ErasureList, PrivacyStatus, RetentionRule};
 use serde::{Deserialize, Serialize};
@@ -201,21 +201,8 @@ async fn erase(args: &EraseArgs) -> Result<ExitCode> {
         bail!("nothing was erased: review the data with `privacy export`, then add --yes");
     }
 
-    let mut erasure = Erasure { subject, at, until };
-    match cluster.change_privacy(PrivacyChange::Erase(erasure.clone())).await {
-        Err(admin::Error::Refused(Rejection::Unsupported(..)))
-            if erasure.subject.has_many_profiles() =>
-        {
-            erasure.subject =
-                privacy::subject_within(name, &preview.spellings, LEGACY_PROFILE_KEYS)?;
-            cluster.change_privacy(PrivacyChange::Erase(erasure.clone())).await?;
-            eprintln!(
-                "watchfire: some profiles of the name's many spellings may remain; erase it again \
-                 once all nodes are upgraded"
-            );
-        }
-        result => _ = result?,
-    }
+    let erasure = Erasure { subject, at, until };
+    cluster.change_privacy(PrivacyChange::Erase(erasure.clone())).await?;
     eprintln!("watchfire: the nodes {plan}");
 
     let coverage = Progress::done_if(!has_later_findings && !erasure.subject.is_full());

@@ -30,14 +30,11 @@ pub struct Arguments {
     #[arg(long, value_name = "NAME")]
     controls: Framework,
     /// Start of the period: a time, a date or an age [default: 30 days before its end]
-    #[arg(long, alias = "from", value_name = "TIME")]
+    #[arg(long, value_name = "TIME")]
     since: Option<String>,
     /// Time before which the period ends [default: now]
     #[arg(long, value_name = "TIME")]
     until: Option<String>,
-    /// Superseded by --until, but includes the day if it is a date
-    #[arg(long, hide = true, conflicts_with = "until")]
-    to: Option<String>,
     /// Directory for the PDF and the CSV file
     #[arg(long, value_name = "DIR", default_value = ".")]
     out: PathBuf,
@@ -50,10 +47,8 @@ pub struct Arguments {
 pub async fn run(args: &Arguments) -> Result<ExitCode> {
     let now = admin::now();
     // `Period` includes the day of a date, so `--until` is passed on as an exact time.
-    let end = match &args.until {
-        Some(until) => Some(search::format_time(parse_time(until, now)?)),
-        None => args.to.clone(),
-    };
+    let until = args.until.as_deref().map(|until| parse_time(until, now)).transpose()?;
+    let end = until.map(search::format_time);
     let period = Period::parse(args.since.as_deref(), end.as_deref(), now)?;
 
     let source = FindingSource::connect(&args.common.cluster, None).await?;

@@ -85,7 +85,7 @@ pub enum RespondCommand {
     /// Order the proposed responses to all open findings for the available analyst hours
     Queue {
         /// Working time that the analysts have available
-        #[arg(long = "analyst-time", alias = "hours", value_name = "DURATION")]
+        #[arg(long = "analyst-time", value_name = "DURATION")]
         #[arg(default_value = "8h", value_parser = TimeUnit::HOURS.fractional())]
         hours: f64,
         #[command(flatten)]

@@ -75,7 +75,7 @@ pub struct Arguments {
     #[arg(long)]
     again: bool,
     /// Give up after this long without an acknowledgement; with --follow, only warn
-    #[arg(long = "timeout", alias = "patience", value_name = "DURATION")]
+    #[arg(long = "timeout", value_name = "DURATION")]
     #[arg(default_value = "60s", value_parser = TimeUnit::SECONDS.whole::<u64>(0..=u64::MAX))]
     patience: u64,
     #[command(flatten)]

@@ -90,7 +90,7 @@ pub struct Run {
 #[derive(Args)]
 pub struct ExploreArgs {
     /// Time to search for
-    #[arg(long = "duration", alias = "minutes", value_name = "DURATION")]
+    #[arg(long = "duration", value_name = "DURATION")]
     #[arg(default_value = "10m", value_parser = TimeUnit::MINUTES.fractional())]
     minutes: f64,
     /// First seed [default: 1]
@@ -134,7 +134,7 @@ pub struct ReplayArgs {
     /// JSON report written by `run`
     report: PathBuf,
     /// Stop after this much simulated time, such as 41.203s, instead of at the violation
-    #[arg(long = "stop-after", alias = "until", value_name = "DURATION")]
+    #[arg(long = "stop-after", value_name = "DURATION")]
     #[arg(value_parser = parse_time)]
     until: Option<u64>,
     /// Step through the events: Enter shows the next one

@@ -153,7 +153,7 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
         let tables = sites_table(&status)? + &nodes_table(&status)?;
         print!("{tables}{}", unreachable(&status.unreachable));
     } else {
-        println!("no sites yet: events are routed by entity until every member is upgraded");
+        println!("no sites until every member has started; see `watchfire cluster status`");
     }
     Ok(crate::exit::success_if(status.sites.values().all(|site| site.served)))
 }

@@ -73,9 +73,6 @@ pub struct Arguments {
     /// Output format
     #[arg(long, value_enum, value_name = "FORMAT", default_value_t = LineFormat::Text)]
     output: LineFormat,
-    /// Superseded by --output ndjson
-    #[arg(long, hide = true, conflicts_with = "output")]
-    json: bool,
     /// Exit after this many findings
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     count: Option<u64>,
@@ -275,7 +272,7 @@ impl Tail<'_> {
 
     fn print(&mut self, message: &Value) -> io::Result<()> {
         let data = &message["data"];
-        let line = if self.arguments.json || self.arguments.output == LineFormat::Ndjson {
+        let line = if self.arguments.output == LineFormat::Ndjson {
             data.to_string()
         } else if message["event"] == "incident" {
             incident_line(data)

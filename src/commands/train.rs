@@ -33,7 +33,7 @@ pub struct Arguments {
     #[arg(required_unless_present = "process_table", value_name = "PATH")]
     paths: Vec<PathBuf>,
     /// Output file for the bundle
-    #[arg(long = "out", alias = "output", value_name = "FILE")]
+    #[arg(long = "out", value_name = "FILE")]
     output: PathBuf,
     /// Training seed: the same logs and seed give an identical bundle
     #[arg(long, default_value_t = 0)]

@@ -79,7 +79,9 @@ fn synonym(word: &str) -> Option<&'static str> {
         "ingest" | "import" | "upload" => Some("send"),
         "status" | "health" => Some("cluster status"),
         "login" | "user" | "users" => Some("access"),
-        "model" => Some("bundle"),
+        "model" | "models" => Some("bundle"),
+        "threat" | "threats" => Some("findings"),
+        "report" => Some("evidence"),
         "version" => Some("--version"),
         _ => None,
     }

@@ -2,7 +2,7 @@
 
 use super::TimeUnit;
 use crate::Cli;
-use clap::{Arg, Command, CommandFactory as _, FromArgMatches as _};
+use clap::{Arg, Command, CommandFactory as _};
 
 /// Words that belong in the value of a duration, and not in a name.
 const UNITS: [&str; 8] = ["micros", "millis", "ms", "secs", "seconds", "minutes", "hours", "days"];
@@ -77,38 +77,6 @@ fn help_names_releases_only_for_upgrades() {
         for text in texts.into_iter().flatten().map(ToString::to_string) {
             let mut numbers = text.split(|next: char| !next.is_ascii_digit() && next != '.');
             assert!(text.contains("upgrad") || !numbers.any(is_release), "{text}");
-        }
-    }
-}
-
-#[test]
-fn superseded_and_current_spellings_parse() {
-    let mut cli = Cli::command();
-    for [command, superseded, current] in [
-        ["access key ci --role viewer", "--days 14", "--for 2w"],
-        ["archive export", "--to march", "--out march"],
-        ["bench", "--soak 10", "--soak 10m"],
-        ["console", "--every 60", "--every 1m"],
-        ["detect logs", "--json --output found", "--output json --out found"],
-        ["forecast --findings", "--hours 48", "--duration 2d"],
-        ["generate --out logs", "--hours 0.5", "--duration 30m"],
-        ["learning month", "--days 14 --until 7", "--duration 2w --retrain-for 1w"],
-        ["learning set", "--hours 168", "--every 1w"],
-        ["playbook replay block", "--days 7", "--since 7d"],
-        ["respond queue", "--hours 4", "--analyst-time 4h"],
-        ["rules list", "--json", "--output json"],
-        ["search alice", "--timeout 60", "--timeout 1m"],
-        ["send logs", "--patience 60", "--timeout 1m"],
-        ["train logs", "--output model", "--out model"],
-        ["", "models", "bundle inspect"],
-        ["", "report --controls pci --from 9d --to 1d", "evidence --controls pci --since 9d"],
-    ] {
-        for spelling in [superseded, current] {
-            let line = format!("watchfire {command} {spelling}");
-            let matches = cli.try_get_matches_from_mut(line.split_whitespace());
-            if let Err(error) = matches.and_then(|matches| Cli::from_arg_matches(&matches)) {
-                panic!("{line}: {error}");
-            }
         }
     }
 }

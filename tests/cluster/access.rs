@@ -173,21 +173,3 @@ fn failed_join_leaves_the_edge_token_usable() {
     assert_eq!(join(&oslo, "b"), 204);
     assert_eq!(join(&oslo, "c"), 401, "a token works once");
 }
-
-#[test]
-fn edge_token_works_once_before_all_nodes_are_upgraded() {
-    let pin_level = |config: String| format!("feature_level = 3\n{config}");
-    let cluster = Cluster::start_with(|nodes| nodes.edit_all_configs(pin_level));
-    let url = format!("http://127.0.0.1:{}", cluster.port + API_PORT_OFFSET);
-    let invited = cluster.json(&format!("edge invite lyon --url {url} --output json"));
-    let token = uplink::EdgeToken::decode(invited["token"].as_str().unwrap()).unwrap();
-    let auth = format!("Authorization: Bearer {}", token.key);
-    cluster.settle();
-
-    for (byte, status) in [("a", 204), ("b", 401)] {
-        let hash = byte.repeat(32);
-        let joined =
-            post(cluster.port, "/api/v1/uplink/join", &auth, "application/octet-stream", &hash);
-        assert_eq!(joined, status);
-    }
-}

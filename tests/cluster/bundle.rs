@@ -50,7 +50,7 @@ fn good_bundle_rolls_out_and_poisoned_bundle_rolls_back() {
         std::fs::write(dir.join(format!("{name}.log")), Conn::log(seed, 0.2, false, flows))
             .unwrap();
     }
-    try_run(dir, &["train", "good.log", "--output", "good.model"]).unwrap();
+    try_run(dir, &["train", "good.log", "--out", "good.model"]).unwrap();
     poison(dir);
     let _nodes = NodeProcesses::launch(dir, reserve_ports(), Layout::THREE_REGIONS);
     try_run(dir, &["bundle", "register", "nothing.model"]).unwrap_err();

@@ -152,7 +152,7 @@ fn delivers_once_through_faults(vendor: Vendor) {
 
     let lines: String = service.records.iter().map(|record| format!("{record}\n")).collect();
     fs::write(world.dir().join("all.json"), lines).unwrap();
-    let alone = json(world.dir(), &["detect", "all.json", "--no-state", "--json"]);
+    let alone = json(world.dir(), &["detect", "all.json", "--no-state", "--output=json"]);
     let listed = world.json("incidents list");
     let verdicts = |incidents| {
         let mut all: Vec<_> = items(incidents).map(verdict).collect();
@@ -321,15 +321,6 @@ fn api_of_every_node_waits_for_the_test_of_a_slow_service() {
         let (status, body) = cluster.request(node, "POST /api/v1/collectors/okta/test", &json!({}));
         assert_eq!(status, 204, "node {node}: {body}");
     }
-}
-
-#[test]
-fn cluster_that_is_not_upgraded_refuses_a_collector() {
-    let world = ThreeNodes::start_at_level(Some(4));
-    let command = Service::start(Vendor::Okta).command();
-    let arguments: Vec<&str> = command.iter().map(String::as_str).collect();
-    let error = world.try_operate(&arguments).unwrap_err();
-    assert!(error.contains("not every member supports collectors"), "{error}");
 }
 
 #[test]

@@ -18,7 +18,7 @@ fn analyze(cluster: &Cluster, host: &str) -> Value {
 }
 
 fn label(cluster: &Cluster, finding: &Value, label: &str) {
-    cluster.run(&format!("findings set {} --classification {label}", finding.as_str().unwrap()));
+    cluster.run(&format!("label {} {label}", finding.as_str().unwrap()));
     cluster.settle();
 }
 
@@ -126,6 +126,5 @@ fn account_has_the_same_score_and_level_in_all_routes() {
     assert!(entity["score"].as_f64() > Some(0.0), "{entity}");
     for account in [analyze(&[]), cluster.get(1, "/api/v1/accounts/ann")] {
         assert_eq!((&account["score"], &account["level"]), (&entity["score"], &entity["level"]));
-        assert_eq!((&account["risk"], &account["riskLevel"]), (&entity["score"], &entity["level"]));
     }
 }

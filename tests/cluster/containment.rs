@@ -6,7 +6,6 @@ use crate::os::thread::sleep;
 use crate::support::cluster::Cluster;
 use crate::support::command::{output, try_run};
 use crate::support::mock::MockService;
-use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::until;
 use providers::{ID, LOGIN, MAIL, Provider, Vendor};
 use serde_json::json;
@@ -343,26 +342,6 @@ fn emergency_stop_withholds_the_change_of_an_action_in_flight() {
     sleep(Duration::from_secs(7));
     assert!(!provider.state().is_disabled);
     assert_shows(&cluster, &run, "all responses are stopped");
-}
-
-#[test]
-fn identity_integrations_wait_for_the_upgrade() {
-    let cluster = ThreeNodes::start_at_level(Some(3));
-    cluster.settle();
-    let address = MockService::recorder().address;
-    let iam = format!("type = 'aws_iam'\nendpoint = 'http://{address}'");
-    let directory = format!(
-        "type = 'active_directory'\nurl = 'ldaps://{address}'\ndomain = 'corp.example'\n\
-         netbios_name = 'CORP'\nuser = 'responder@corp.example'\npassword = 'p'"
-    );
-    let [entra, okta] = VENDORS.map(|vendor| Provider::start(vendor).settings);
-
-    for settings in [iam, directory, entra, okta] {
-        let config = format!("[site.actuators.people]\n{settings}");
-        std::fs::write(cluster.dir().join("response.toml"), config).unwrap();
-        let error = cluster.try_operate(&["respond", "setup", "response.toml"]).unwrap_err();
-        assert!(error.contains("integration people") && error.contains("upgrade"), "{error}");
-    }
 }
 
 #[test]

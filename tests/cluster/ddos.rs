@@ -21,7 +21,7 @@ fn three_nodes_report_the_floods_that_detect_reports() {
         "SYN flood against 10.0.7.1: 200 packets/s (usually none)",
         "UDP flood against 10.0.0.80: 20,000 packets/s (usually at most 1,000)",
     ];
-    assert_eq!(titles(&json(dir, &["detect", "conn.log", "--json"])["incidents"]), expected);
+    assert_eq!(titles(&json(dir, &["detect", "conn.log", "--output=json"])["incidents"]), expected);
     let counts = |source: &[&str]| {
         let describe = |it: &Value| format!("{} {}", it["id"], it["verdicts"]);
         let mut all: Vec<_> = findings(dir, source).iter().map(describe).collect();
@@ -34,7 +34,7 @@ fn three_nodes_report_the_floods_that_detect_reports() {
     output(dir, &["send", "conn.log"]);
     settle(dir);
     for node in NODE_NAMES {
-        let listed = json(dir, &["findings", "incidents", "--output", "json", "--node", node]);
+        let listed = json(dir, &["incidents", "list", "--output", "json", "--node", node]);
         assert_eq!(titles(&listed), expected, "{node}");
         assert_eq!(counts(&["--node", node]), alone, "{node}");
     }

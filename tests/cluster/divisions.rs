@@ -207,12 +207,12 @@ fn guesses_of_an_internal_host_count_across_divisions() {
         sshd(n * 20, &format!("10.{}.0.9", n % 3), &message)
     };
     fs::write(cluster.dir().join("auth.log"), (0..12).map(guess).collect::<String>()).unwrap();
-    let whole = notable(&cluster.json("detect auth.log --no-state --json")["incidents"]);
+    let whole = notable(&cluster.json("detect auth.log --no-state --output json")["incidents"]);
     assert!(!whole.is_empty());
 
     cluster.run("send auth.log --to eu-1");
     cluster.settle();
-    assert_eq!(notable(&cluster.json("findings incidents --output json")), whole);
+    assert_eq!(notable(&cluster.json("incidents list --output json")), whole);
 }
 
 /// Returns the class, entity and severity of each incident of at least medium severity.

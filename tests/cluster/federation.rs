@@ -30,7 +30,7 @@ fn request_samples(world: &ThreeNodes) -> Result<Vec<u8>, rpc::Error> {
 
 /// Activates a bundle without models for flows, so that any that work are an improvement.
 fn activate_dns_models(world: &ThreeNodes) {
-    for line in ["generate --out day --hours 3", "train day/dns.log --output dns.model"] {
+    for line in ["generate --out day --duration 3h", "train day/dns.log --out dns.model"] {
         run_ok(watchfire(world.dir()).args(line.split(' ')));
     }
     world.operate("bundle register dns.model");

@@ -28,10 +28,10 @@ fn node_forecasts_from_its_hourly_counts() {
         assert!(printed.contains(part), "{part}: {printed}");
     }
     let printed =
-        stdout_of(&forecast(&["--region", "eu", "--class", "brute_force", "--hours", "24"]));
+        stdout_of(&forecast(&["--region", "eu", "--class", "brute_force", "--duration", "24h"]));
     assert!(printed.contains("attacks brute_force in eu"), "{printed}");
     assert!(!printed.contains("capacity "), "{printed}");
-    let printed = stdout_of(&forecast(&["--source", "gate", "--output", "-", "--levels", "80,90"]));
+    let printed = stdout_of(&forecast(&["--source", "gate", "--out", "-", "--levels", "80,90"]));
     assert!(printed.starts_with("series,origin,t,mean,lo80,hi80,lo90,hi90\n"), "{printed}");
     assert_eq!(printed.lines().filter(|line| line.starts_with("events of gate,")).count(), 72);
     assert!(printed.contains(",2026-01-20T00:00:00Z,"), "{printed}");
@@ -40,7 +40,7 @@ fn node_forecasts_from_its_hourly_counts() {
     let error = String::from_utf8_lossy(&unknown_region.stderr).into_owned();
     assert!(error.contains("has no counts for region mars"), "{error}");
     // There are no counts for the weeks before the current time.
-    let now = run(dir, &["forecast", "--threats"]);
+    let now = run(dir, &["forecast", "--findings"]);
     let error = String::from_utf8_lossy(&now.stderr).into_owned();
     assert!(!now.status.success() && error.contains("--until TIME"), "{error}");
     drop(nodes);
@@ -59,7 +59,7 @@ fn forecast_includes_a_log_that_was_just_sent() {
         fs::write(cluster.dir().join(source), log).unwrap();
         cluster.run(&format!("send {source} --source {source}"));
 
-        let printed = cluster.run(&format!("forecast --findings --source {source} --output -"));
+        let printed = cluster.run(&format!("forecast --findings --source {source} --out -"));
         assert!(printed.contains(&format!("events of {source},")), "{printed}");
     }
 }

@@ -9,7 +9,6 @@ use crate::support::mock::MockService;
 use crate::support::scenarios::deliveries::webhook;
 use crate::support::scenarios::incidents::string;
 use crate::support::session::Session;
-use crate::support::three_nodes::ThreeNodes;
 use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::time::Duration;
@@ -226,13 +225,4 @@ fn subscription_that_could_not_work_is_refused() {
     }
     let mixed = "GET /api/v1/events?topics=incident,finding";
     assert_eq!(cluster.request(0, mixed, &Value::Null).0, 400);
-}
-
-#[test]
-fn channel_for_incidents_waits_for_the_upgrade() {
-    let cluster = ThreeNodes::start_at_level(Some(3));
-    cluster.settle();
-    let error =
-        cluster.try_operate(&["notify", "add", "cases", "file", "--incidents"]).unwrap_err();
-    assert!(error.contains("all members are upgraded"), "{error}");
 }

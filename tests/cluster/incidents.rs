@@ -49,7 +49,7 @@ fn cli_triages_and_merges_in_a_cluster() {
             cli.json(&format!("show {id}"))
         );
     }
-    assert_eq!(ids(&cluster.json("findings incidents --output json")), ids(&cli.json("list")));
+    assert_eq!(ids(&cluster.json("incidents list --output json")), ids(&cli.json("list")));
     let audit = cluster.run("audit");
     assert!(audit.contains(&id) && !audit.contains("isolated"), "{audit}");
 }
@@ -198,13 +198,13 @@ fn simultaneous_intrusions_are_separate_critical_incidents() {
     const INTRUSIONS: usize = 26;
     let cluster = Cluster::start();
     let campaigns = " --campaign intrusion".repeat(INTRUSIONS);
-    let size = "--hours 3 --hosts 200 --users 150 --rate 0.01";
+    let size = "--duration 3h --hosts 200 --users 150 --rate 0.01";
     cluster.run(&format!("generate --out logs --format windows {size}{campaigns}"));
     let critical = |all: &Value| -> Value {
         let workstations = items(all).filter(|it| string(&it["entity"]).starts_with("ws"));
         workstations.filter(|it| it["severity"] == "Critical").cloned().collect()
     };
-    let reported = critical(&cluster.json("detect --json --state state logs")["incidents"]);
+    let reported = critical(&cluster.json("detect --output json --state state logs")["incidents"]);
     let workstations = |incident: &Value| {
         let names = items(&incident["parties"]).map(|party| string(&party["name"]));
         names.filter(|name| name.starts_with("ws")).collect::<Vec<_>>()

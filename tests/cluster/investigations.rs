@@ -220,27 +220,3 @@ fn report_names_the_open_incidents_and_counts_the_records_of_files() {
     assert_eq!(items(&cluster.get(1, "/api/v1/sources")["sources"]).count(), 1);
     Session::admin(&cluster).wait_for("/summary", "0 closed, 1 open incident (1 critical).");
 }
-
-#[test]
-fn new_records_wait_until_all_nodes_can_read_them() {
-    let pin_level = |config: String| format!("feature_level = 3\n{config}");
-    let cluster = Cluster::start_with(|nodes| nodes.edit_all_configs(pin_level));
-    cluster.attack("ws1");
-    let id = incident_id(&cluster, "ws1");
-
-    let tag = try_run(cluster.dir(), &["incidents", "tag", &id, "early"]);
-    let filter = try_run(cluster.dir(), &["exceptions", "add", "--filter=a:b", "--reason=c"]);
-
-    assert!(tag.unwrap_err().contains("need all nodes to be upgraded"));
-    assert!(filter.unwrap_err().contains("filters in exceptions"));
-
-    for config in [
-        "[[automatic]]\non = 'incident'\nplaybook = 'any'\nseverity = 'high'",
-        "[[automatic]]\ndetached = false\nplaybook = 'any'\nseverity = 'high'",
-        "site.actuators.gate.type = 'nftables'\nregions.us = ['gate']",
-    ] {
-        std::fs::write(cluster.dir().join("response.toml"), config).unwrap();
-        let error = try_run(cluster.dir(), &["respond", "setup", "response.toml"]).unwrap_err();
-        assert!(error.contains("requires that all members are upgraded"), "{error}");
-    }
-}

@@ -39,7 +39,7 @@ fn schedule_and_labels_trigger_cycles() {
     };
     run_line(dir, "learning run");
     expect_cycle_after(25, "schedule");
-    run_line(dir, "generate --out day --hours 0.2 --campaign scan");
+    run_line(dir, "generate --out day --duration 0.2h --campaign scan");
     run_line(dir, "send day/conn.log --quiet");
     settle(dir);
     let all = ask("GET /api/v1/findings", Value::Null).2;

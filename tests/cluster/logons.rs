@@ -21,7 +21,7 @@ fn local_time_of_nxlog_follows_the_time_zone() {
         "Hostname":"ws1"}"#;
     std::fs::write(temp.path().join("nx.json"), record.replace('\n', "")).unwrap();
     for zone in ["+02:00", "Europe/Berlin"] {
-        let arguments = ["detect", "nx.json", "--no-state", "--json", "--timezone", zone];
+        let arguments = ["detect", "nx.json", "--no-state", "--output=json", "--timezone", zone];
         let report = json(temp.path(), &arguments);
         assert_eq!(report["incidents"][0]["first_seen"]["time"], "2026-07-01T09:00:05Z", "{zone}");
     }

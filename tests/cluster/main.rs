@@ -61,7 +61,6 @@ mod new_cluster;
 mod noise;
 mod notify;
 mod offline_audit;
-mod older_clients;
 mod onboarding;
 mod order;
 mod ordinary_operation;

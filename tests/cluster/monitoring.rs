@@ -21,7 +21,7 @@ pub fn start_with_models() -> Cluster {
 
 fn activate_models(cluster: &Cluster) {
     std::fs::write(cluster.dir().join("good.log"), Conn::log(8, 0.2, false, 4_000)).unwrap();
-    cluster.run("train good.log --output good.model");
+    cluster.run("train good.log --out good.model");
     cluster.run("bundle register good.model");
     cluster.run("bundle shadow 1");
     cluster.run("bundle canary 1 --region eu");

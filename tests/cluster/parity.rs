@@ -25,7 +25,7 @@ fn notable(incidents: &Value) -> BTreeSet<String> {
 
 /// Generates network, logon and Windows logs with attacks, and adds distributed guessing.
 fn generate(dir: &Path, seed: &str) {
-    let options = "generate --out logs --hours 3 --hosts 20 --users 10 --rate 0.3 \
+    let options = "generate --out logs --duration 3h --hosts 20 --users 10 --rate 0.3 \
         --campaign intrusion --campaign lateral-movement --campaign scan --campaign brute-force \
         --campaign beacon --campaign dns-tunnel --format zeek-tsv --format auth --format windows";
     output(dir, &options.split(' ').chain(["--seed", seed]).collect::<Vec<_>>());
@@ -35,10 +35,11 @@ fn generate(dir: &Path, seed: &str) {
 
 /// Sends `logs` to a new cluster, and compares the incidents of `reader` with those of `detect`.
 fn assert_parity(dir: &Path, layout: Layout, reader: &str, min_incidents: usize) {
-    let alone = notable(&json(dir, &["detect", "--json", "--year", "2026", "logs"])["incidents"]);
+    let alone =
+        notable(&json(dir, &["detect", "--output=json", "--year", "2026", "logs"])["incidents"]);
     assert!(alone.len() >= min_incidents, "{alone:#?}");
     let list = |source: &[&str]| {
-        notable(&json(dir, &[&["findings", "incidents", "--output", "json"], source].concat()))
+        notable(&json(dir, &[&["incidents", "list", "--output", "json"], source].concat()))
     };
     assert_eq!(list(&["--state"]), alone);
 

@@ -18,7 +18,7 @@ fn every_node_agrees_with_detect_on_parties_and_advice() {
     let cluster = &site.cluster;
     let log = break_in();
     std::fs::write(cluster.dir().join("auth.log"), &log).unwrap();
-    let detected = &cluster.json("detect auth.log --json --state local")["incidents"][0];
+    let detected = &cluster.json("detect auth.log --output json --state local")["incidents"][0];
     assert_eq!(
         parties(detected),
         [&format!("attacker address {INTRUDER}"), "victim host db1", "compromised account root"]

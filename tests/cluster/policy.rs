@@ -199,17 +199,6 @@ fn other_tenant_needs_its_own_secrets() {
 }
 
 #[test]
-fn retention_needs_upgraded_members() {
-    let nodes = ThreeNodes::start_at_level(Some(3));
-    nodes.operate("policy export p");
-    edit(nodes.dir(), "p/retention.yml", "archive_days: 30", "archive_days: 90");
-
-    let refusal = nodes.try_operate(&["policy", "apply", "p"]).unwrap_err();
-
-    assert!(refusal.contains("retention.yml: upgrade all members"), "{refusal}");
-}
-
-#[test]
 fn archive_follows_the_retention_of_the_policy() {
     let cluster = Cluster::start();
     let dir = cluster.dir();

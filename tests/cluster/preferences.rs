@@ -127,15 +127,3 @@ fn default_filter_ends_with_its_user_or_an_erasure() {
     assert_eq!(cluster.request(0, "DELETE /api/v1/people/cid", &Value::Null).0, 204);
     assert_eq!(saved(&cluster, &cluster.sign_in(0, "cid", "analyst")), Value::Null);
 }
-
-#[test]
-fn default_filter_is_refused_until_all_nodes_are_upgraded() {
-    let cluster = Cluster::start_with(|nodes| {
-        nodes.edit_all_configs(|config| format!("feature_level = 4\n{config}"));
-    });
-    let ann = cluster.sign_in(0, "ann", "analyst");
-
-    let (status, problem) = save(&cluster, &ann, "host:db1");
-    assert!(status == 409 && problem.to_string().contains("default filters"), "{problem}");
-    assert_eq!(saved(&cluster, &ann), Value::Null);
-}

@@ -4,12 +4,10 @@ use crate::os::tempdir;
 use crate::stories::{EXPLORER, only_incident, start, verdict};
 use crate::support::cluster::Cluster;
 use crate::support::command::{json, run_line, try_run};
-use crate::support::conn::Conn;
 use crate::support::http::{loss_count, metrics};
 use crate::support::logs::START;
 use crate::support::queries::{findings, items, site_owner};
 use crate::support::scenarios::bundle::versions_in_use;
-use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::{until, wait_for_model};
 use serde_json::{Value, json};
 use std::fs;
@@ -84,7 +82,7 @@ fn incidents(logs: &[&str], options: &[&str]) -> Vec<Value> {
     for (number, log) in logs.iter().enumerate() {
         fs::write(temp.path().join(format!("{number}.log")), log).unwrap();
     }
-    let arguments = ["detect", ".", "--no-state", "--json", "--year", "2026"];
+    let arguments = ["detect", ".", "--no-state", "--output=json", "--year", "2026"];
     items(&json(temp.path(), &[&arguments, options].concat())["incidents"]).cloned().collect()
 }
 
@@ -121,7 +119,7 @@ fn first_connection_is_reported_with_its_server_and_traits() {
     assert!(text.contains("MEDIUM Host 10.0.0.7: Possible data exfiltration"), "{text}");
     assert!(text.contains("(uncommon port, mostly upload, address never looked up)"), "{text}");
 
-    let summary = json(dir, &["detect", "zeek.log", "--json"]);
+    let summary = json(dir, &["detect", "zeek.log", "--output=json"]);
     let incident = only_incident(&summary["incidents"]);
     let server = items(&incident["parties"]).find(|party| party["name"] == SERVER).unwrap();
     assert_eq!([&server["role"], &server["kind"]], ["suspect", "address"]);
@@ -210,7 +208,7 @@ fn label_on_a_busy_host_hides_no_other_attack() {
     let log = lookup(0, "10.0.0.7", "45.8.0.1") + &peers.collect::<String>();
     fs::write(dir.join("zeek.log"), log + &upload(300, "10.0.0.8", SERVER)).unwrap();
     let incident = |host: &str| {
-        let summary = json(dir, &["detect", "zeek.log", "--no-built-in-rules", "--json"]);
+        let summary = json(dir, &["detect", "zeek.log", "--no-built-in-rules", "--output=json"]);
         items(&summary["incidents"]).find(|own| own["entity"] == host).unwrap().clone()
     };
 
@@ -304,7 +302,7 @@ fn labelled_script_stays_quiet_although_its_finding_lacks_some_commands() {
     let script = ["whoami.exe /groups", "whoami.exe /priv", "whoami.exe /all"];
     let commands = [&script[..], &SURVEY, &TAKEOVER[1..]].concat();
     fs::write(dir.join("sysmon.json"), shell(0, "ws14", &commands)).unwrap();
-    let detect = || json(dir, &["detect", "sysmon.json", "--no-built-in-rules", "--json"]);
+    let detect = || json(dir, &["detect", "sysmon.json", "--no-built-in-rules", "--output=json"]);
 
     let summary = detect();
     let finding = only_incident(&summary["incidents"])["findings"][0].as_str().unwrap();
@@ -333,7 +331,7 @@ fn script_of_a_fleet_raises_the_threshold_and_is_counted() {
     log += &shell(500, "fs2", &[&SURVEY[..], &TAKEOVER[1..]].concat());
     fs::write(dir.join("sysmon.json"), log).unwrap();
 
-    let arguments = ["detect", "sysmon.json", "--no-state", "--no-built-in-rules", "--json"];
+    let arguments = ["detect", "sysmon.json", "--no-state", "--no-built-in-rules", "--output=json"];
     let summary = json(dir, &arguments);
     assert_eq!(summary["findings"], 7, "six hosts with the script, and the attack");
     assert!(summary["incidents"].to_string().contains("fs2"), "{summary}");
@@ -352,7 +350,8 @@ fn addresses_beyond_the_table_are_counted_and_a_later_attack_is_found() {
     let log = (0..9_000).map(answers).collect::<String>() + &upload(9_000, "10.0.0.8", SERVER);
     fs::write(dir.join("zeek.log"), log).unwrap();
 
-    let summary = json(dir, &["detect", "zeek.log", "--no-state", "--no-built-in-rules", "--json"]);
+    let summary =
+        json(dir, &["detect", "zeek.log", "--no-state", "--no-built-in-rules", "--output=json"]);
     assert!(summary.to_string().contains("entity_state_evicted"), "{summary}");
     assert!(summary["incidents"].to_string().contains(SERVER), "{summary}");
 }
@@ -399,7 +398,7 @@ fn cluster_agrees_with_detect_and_stops_repeating_a_false_finding() {
     send(&cluster, "zeek.log", &upload(0, "10.0.0.7", SERVER));
     send(&cluster, "sysmon.json", &shell(0, "ws14", &SURVEY));
 
-    let alone = json(dir, &["detect", "zeek.log", "sysmon.json", "--no-state", "--json"]);
+    let alone = json(dir, &["detect", "zeek.log", "sysmon.json", "--no-state", "--output=json"]);
     let listed = cluster.get(2, "/api/v1/incidents");
     let verdicts = |incidents| {
         let mut all: Vec<_> = items(incidents).map(verdict).collect();
@@ -436,7 +435,7 @@ fn last_connection_of_a_site_is_judged_without_a_further_event() {
     fs::write(dir.join("conn.log"), flow(9, "10.0.0.7", (SERVER, 12_432), 540_000)).unwrap();
     cluster.run("send dns.log conn.log --site eu");
 
-    let alone = json(dir, &["detect", "dns.log", "conn.log", "--no-state", "--json"]);
+    let alone = json(dir, &["detect", "dns.log", "conn.log", "--no-state", "--output=json"]);
     for node in 0..3 {
         let listed = until("the connection is reported", || {
             Some(cluster.get(node, "/api/v1/incidents")).filter(|all| *all != json!([]))
@@ -540,20 +539,6 @@ fn rules_go_on_when_a_model_is_stopped_or_turned_off() {
     let classes: Vec<Value> = findings(dir, &[]).iter().map(|own| own["class"].clone()).collect();
     assert_eq!(classes, ["discovery"]);
     assert!(loss_count(&metrics(cluster.port, &cluster.auth), "event_unscored") >= Some(1.0));
-}
-
-#[test]
-fn cluster_that_is_not_upgraded_does_not_use_the_models() {
-    let world = ThreeNodes::start_at_level(Some(4));
-    fs::write(world.dir().join("zeek.log"), upload(0, "10.0.0.7", SERVER)).unwrap();
-    world.operate("send zeek.log");
-    world.settle();
-    assert_eq!(world.json("incidents list"), json!([]));
-
-    fs::write(world.dir().join("good.log"), Conn::log(8, 0.2, false, 4_000)).unwrap();
-    run_line(world.dir(), "train good.log --out new.model");
-    let error = world.try_operate(&["bundle", "register", "new.model"]).unwrap_err();
-    assert!(error.contains("pretrained models") && error.contains("upgrade all nodes"), "{error}");
 }
 
 #[test]

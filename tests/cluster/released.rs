@@ -1,4 +1,4 @@
-//! Tests that the names which clients of earlier releases rely on still exist.
+//! Tests that the names which the previous release's manual shows still exist.
 
 use crate::support::cluster::Cluster;
 use serde_json::Value;

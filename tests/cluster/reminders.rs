@@ -5,7 +5,6 @@ use crate::support::cluster::Cluster;
 use crate::support::mock::MockService;
 use crate::support::nodes::Layout;
 use crate::support::scenarios::ingest::Site;
-use crate::support::three_nodes::ThreeNodes;
 use bootstrap::{Identity, authority};
 use node_config::adapters::cluster_files::write_key_pair;
 use serde_json::json;
@@ -79,23 +78,6 @@ fn webhook_subscribes_to_reminders() {
     site.cluster.run("access key relay --role shipper --for 1d");
 
     soar.wait_for("key.expiring");
-}
-
-#[test]
-fn subscription_to_reminders_waits_for_the_upgrade() {
-    let cluster = ThreeNodes::start_at_level(Some(4));
-    cluster.settle();
-    let soar = MockService::recorder();
-    let add = |event: &str| {
-        let command =
-            format!("notify add soar webhook http://{}/ --plain --internal", soar.address);
-        let arguments: Vec<&str> = command.split(' ').chain(["--event", event]).collect();
-        cluster.try_operate(&arguments)
-    };
-
-    let error = add("approval.requested").unwrap_err();
-    assert!(error.contains("all members are upgraded"), "{error}");
-    add("forecast.*").unwrap();
 }
 
 #[test]

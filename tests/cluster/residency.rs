@@ -149,7 +149,7 @@ fn site_without_failover_waits_for_its_region() {
     world.settle();
     let site = &world.json("site list")["sites"]["us"];
     assert!(site["owner"] != "us-1" && site["served"] == true, "{site}");
-    let refused = world.json("send conn.log --site vault --patience 3");
+    let refused = world.json("send conn.log --site vault --timeout 3s");
     assert_eq!(refused["conn.log"]["acknowledged"], false, "{refused}");
     world.run("us-1");
     let sent = world.json("send conn.log --site vault");

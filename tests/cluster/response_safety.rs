@@ -58,7 +58,8 @@ fn firewall_without_a_place_is_refused_on_several_machines() {
     output(cluster.dir(), &["playbook", "activate", "block address", "1"]);
     let plan = |place: &str| {
         cluster.set_up_responses(&format!(
-            "[site.categories]\nfirewall = ['edge']\n[site.actuators.edge]\ntype = 'nftables'\n{place}"
+            "[site.categories]\nfirewall = ['edge']\n\
+             [site.actuators.edge]\ntype = 'nftables'\n{place}"
         ));
         let command = ["respond", "plan", "block address", "--set", "address=203.0.113.9"];
         let plan = run(cluster.dir(), &command);

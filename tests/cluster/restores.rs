@@ -54,7 +54,7 @@ fn restore_old_backup(dir: &Path, nodes: &NodeProcesses, load: &WriteLoad, names
     let config = format!("watchfire-cluster/{one}.toml");
     let backup = dir.join("backup");
     nodes.kill(one);
-    let output = run(dir, &["backup", "create", "--config", &config, "--to", "backup"]);
+    let output = run(dir, &["backup", "create", "--config", &config, "--out", "backup"]);
     assert!(output.status.success(), "{}", text(&output.stderr));
     nodes.start(one);
     // If the node was stopped right after a restore, it may need to catch up again.

@@ -84,12 +84,16 @@ fn optimizer_schedules_the_most_severe_findings_within_the_hours() {
     let urgent = &findings[2];
     cluster.run(&format!("findings set {urgent} --severity critical"));
     cluster.settle();
-    let queue = cluster.json("respond queue --hours 1 --output json");
+    let queue = cluster.json("respond queue --analyst-time 1h --output json");
     assert_eq!(queue["scheduled"][0]["finding"], **urgent);
     let count = |key: &str| items(&queue[key]).count();
     assert_eq!((count("scheduled"), count("deferred")), (2, 1), "{queue}");
     assert_eq!(queue["scheduled"][0]["playbook"], "favourite");
-    assert!(cluster.run("respond queue --hours 2").contains("scheduled, 1.50 of 2 analyst hours"));
+    assert!(
+        cluster
+            .run("respond queue --analyst-time 2h")
+            .contains("scheduled, 1.50 of 2 analyst hours")
+    );
     let (status, problem) =
         cluster.request(1, "GET /api/v1/responses/queue?hours=-1", &Value::Null);
     assert!(status == 422 && problem.to_string().contains("must be from 0 to"), "{problem}");

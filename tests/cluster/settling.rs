@@ -179,21 +179,3 @@ fn settled_findings_are_exported_and_erased() {
     }
     assert!(!file_contains(&file, "45.1.3.9"));
 }
-
-#[test]
-fn nothing_settles_until_all_nodes_are_upgraded() {
-    let site = start(|nodes| nodes.edit_all_configs(|text| format!("feature_level = 4\n{text}")));
-    let cluster = &site.cluster;
-    cluster.run("cluster flag background-quiet 1s");
-    send(&site, &background(1, "gate1"));
-    sleep(Duration::from_secs(20));
-    expect_in_memory(cluster, SOURCES);
-    let id = incidents(cluster, 0, "")[0]["id"].clone();
-
-    cluster.nodes.edit_all_configs(|text| text.replace("feature_level = 4\n", ""));
-    cluster.nodes.names().iter().for_each(|name| cluster.nodes.restart(name));
-    (0..3).for_each(|node| cluster.wait_ready(node));
-
-    expect_in_memory(cluster, 0);
-    assert_eq!(incidents(cluster, 2, "status=closed")[0]["id"], id);
-}

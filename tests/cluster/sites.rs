@@ -9,8 +9,7 @@ use crate::support::http::http_request;
 use crate::support::logs::{START, failure, sshd};
 use crate::support::nodes::{Layout, NODE_NAMES, NodeProcesses};
 use crate::support::ports::reserve_ports;
-use crate::support::queries::{entities, findings, items, list_sites, site_owner};
-use crate::support::three_nodes::ThreeNodes;
+use crate::support::queries::{entities, findings, list_sites, site_owner};
 use crate::support::wait::{settle, until};
 use serde_json::{Value, json};
 use std::fs;
@@ -102,7 +101,7 @@ fn interrupt_request(cluster: &Cluster) {
 
     // A refused connection would end the attempt before the other divisions have begun.
     cluster.nodes.signal("ap-1", "STOP");
-    let interrupted = run(dir, &["send", "auth.log", "--to", "eu-1", "--patience", "3"]);
+    let interrupted = run(dir, &["send", "auth.log", "--to", "eu-1", "--timeout", "3s"]);
     assert!(!interrupted.status.success(), "{interrupted:?}");
     cluster.nodes.kill("ap-1");
     // The node goes on trying after the sender has given up.
@@ -368,37 +367,4 @@ fn site_that_opts_in_overflows_to_a_permitted_region_and_stays_through_a_lull() 
     cluster.run("site set paris --overflow false");
     cluster.settle();
     assert_eq!(site_owner(dir, "paris"), "eu-1");
-}
-
-#[test]
-fn resending_across_the_switch_to_sites_changes_no_count() {
-    let mut world = ThreeNodes::start_at_level(Some(2));
-    assert_eq!(world.json("site list")["enabled"], false);
-    let log: String =
-        (0..30).map(|n| guesses(n * 900..n * 900 + 30, &format!("45.2.0.{n}"))).collect();
-    fs::write(world.dir().join("auth.log"), log).unwrap();
-    let sent = world.json("send auth.log --durability global");
-    assert_eq!(sent["auth.log"]["judged_by"].as_object().unwrap().len(), 3, "{sent}");
-    let counts = |world: &ThreeNodes| {
-        world.settle_all();
-        let [first, second, third] = NODE_NAMES.map(|node| {
-            let list = world.json(&format!("findings list --limit 1000 --node {node}"));
-            let count = |it: &Value| (it["id"].to_string(), it["verdicts"].as_u64());
-            items(&list["threats"]).map(count).collect::<Vec<_>>()
-        });
-        assert!(first.len() >= 30 && first == second && second == third);
-        first
-    };
-    let before = counts(&world);
-
-    for name in NODE_NAMES {
-        world.stop(name);
-        world.set_level(name, None);
-        world.run(name);
-        world.wait_ready(name);
-    }
-    world.settle_all();
-    let again = world.json("send auth.log --again");
-    assert_eq!(again["auth.log"]["left_out"], 900, "{again}");
-    assert_eq!(counts(&world), before);
 }

@@ -9,7 +9,6 @@ use crate::support::mock::MockService;
 use crate::support::queries::{items, site_owner};
 use crate::support::scenarios::incident_pages::Page;
 use crate::support::session::between;
-use crate::support::three_nodes::ThreeNodes;
 use domain::Timestamp;
 use domain::entity::hash_bytes;
 use serde_json::{Value, json};
@@ -127,7 +126,7 @@ pub(crate) fn verdict(incident: &Value) -> [&Value; 4] {
 /// Compares the cluster's only incident with that of `detect`, and returns its text.
 #[track_caller]
 fn assert_agrees_with_detect(cluster: &Cluster, node: u16) -> String {
-    let alone = json(cluster.dir(), &["detect", "sysmon.json", "--no-state", "--json"]);
+    let alone = json(cluster.dir(), &["detect", "sysmon.json", "--no-state", "--output=json"]);
     let incidents = cluster.get(node, "/api/v1/incidents");
     let incident = only_incident(&incidents);
     assert_eq!(verdict(incident), verdict(only_incident(&alone["incidents"])));
@@ -150,7 +149,7 @@ fn detect_tells_the_story_as_text_json_and_html() {
     assert_tells_the_attack(between(&page, "\"attack-story\"", "</dl>"));
     assert!(fs::read_to_string(dir.join("timeline.csv")).unwrap().contains(EARLY_COMMAND));
 
-    let summary = json(dir, &["detect", "sysmon.json", "--no-state", "--json"]);
+    let summary = json(dir, &["detect", "sysmon.json", "--no-state", "--output=json"]);
     let incident = only_incident(&summary["incidents"]);
     assert_eq!(incident["severity"], "Critical");
     assert_eq!(incident["hunt_for"]["addresses"], json!(["45.9.0.7"]));
@@ -211,19 +210,6 @@ fn next_owner_continues_the_attack_after_a_failure() {
 }
 
 #[test]
-fn cluster_that_is_not_upgraded_reports_the_matches_without_a_story() {
-    let world = ThreeNodes::start_at_level(Some(4));
-    write_attack(world.dir());
-    world.operate("send sysmon.json");
-    world.settle();
-
-    let incidents = world.json("incidents list");
-    let id = items(&incidents).next().unwrap()["id"].as_str().unwrap();
-    let text = world.operate(&format!("incidents show {id}"));
-    assert!(text.contains("sekurlsa") && !text.contains(LATE_COMMAND), "{text}");
-}
-
-#[test]
 fn administrators_command_is_medium_alone_and_low_once_it_is_routine() {
     let temp = tempdir();
     let dir = temp.path();
@@ -250,7 +236,8 @@ fn added_low_rule_leaves_failed_guessing_in_the_background() {
                 detection: {root: {user: root}, condition: root}\n";
     fs::write(dir.join("root.yml"), rule).unwrap();
 
-    let summary = json(dir, &["detect", "auth.log", "--no-state", "--json", "--rules", "root.yml"]);
+    let summary =
+        json(dir, &["detect", "auth.log", "--no-state", "--output=json", "--rules", "root.yml"]);
     let incident = only_incident(&summary["incidents"]);
     assert!(incident["matched_rules"].to_string().contains("Logon as root"), "{incident:#}");
     assert_eq!(incident["severity"], "Low");

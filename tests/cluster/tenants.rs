@@ -79,7 +79,7 @@ fn saved_erasures_cover_the_tenants_after_a_restore() {
         until("the records are back", || (records(&cluster, "acme")? == 60).then_some(()));
     };
     cluster.run("--tenant acme send auth.log --year 2026");
-    while_stopped(&|| drop(cluster.run(&format!("backup create {CONFIG} --to backup"))));
+    while_stopped(&|| drop(cluster.run(&format!("backup create {CONFIG} --out backup"))));
     cluster.run("--tenant acme privacy erase xanthe --yes");
     fs::write(cluster.dir().join("erasures.json"), cluster.run("privacy list --output json"))
         .unwrap();

@@ -5,15 +5,31 @@
 use crate::support::nodes::NODE_NAMES;
 use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::until;
-use serde_json::Value;
+use serde_json::{Value, json};
 
-fn create_key(world: &ThreeNodes, role: &str) -> Result<String, String> {
-    world.try_operate(&["access", "key", role, "--role", role])
+const RULE: &str = "title: Cleared\nlogsource: {product: windows}\nlevel: high
+detection: {selection: {EventID: 1102}, condition: selection}\n";
+
+/// Adds a channel with a setting that the previous release lacks.
+fn add_quoting_channel(world: &ThreeNodes) -> Result<String, String> {
+    let channel = ["notify", "add", "soc", "slack", "https://hooks.example/", "--quote-commands"];
+    world.try_operate(&channel)
 }
 
-/// Waits until creating a key is rejected with `reason`. Creation must not succeed in the meantime.
-fn expect_refusal(world: &ThreeNodes, role: &str, reason: &str) {
-    until(reason, || create_key(world, role).unwrap_err().contains(reason).then_some(()));
+/// Commits an entry that the previous release cannot apply.
+fn add_rules_with_a_secret_url(world: &ThreeNodes) {
+    let url = "https://git.example.com/soc.yml?token=1";
+    let source = json!({ "from": url, "license": "MIT", "files": { "soc.yml": RULE } });
+    let rules = json!({ "format": 1, "sources": { "soc": source }, "off": [] }).to_string();
+
+    let client = admin::ClusterClient::open(&world.dir().join("operator.toml")).unwrap();
+    let put = client.put_document("rules.json", None, rules.as_bytes());
+    platform::task::Runtime::new().unwrap().block_on(put).unwrap();
+}
+
+fn assert_channel_is_refused(world: &ThreeNodes) {
+    let refusal = add_quoting_channel(world).unwrap_err();
+    assert!(refusal.contains("all members are upgraded"), "{refusal}");
 }
 
 fn restart(world: &mut ThreeNodes, name: &'static str, level: Option<u32>) {
@@ -22,7 +38,7 @@ fn restart(world: &mut ThreeNodes, name: &'static str, level: Option<u32>) {
     world.run(name);
 }
 
-/// Sends 60 events from different addresses, which reach all owners.
+/// Sends 60 events.
 fn assert_ingests(world: &ThreeNodes) {
     let line = |n| {
         format!(
@@ -37,27 +53,25 @@ fn assert_ingests(world: &ThreeNodes) {
 
 #[test]
 fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
-    let mut world = ThreeNodes::start_at_level(Some(1));
+    let mut world = ThreeNodes::start_at_level(Some(5));
     for name in ["eu-1", "us-1"] {
         restart(&mut world, name, None);
         world.wait_ready(name);
     }
-    expect_refusal(&world, "viewer", "API keys (feature level 2): ap-1 has level 1.");
     assert_ingests(&world);
     world.settle_all();
+    assert_channel_is_refused(&world);
     let status = world.cluster(&["status"]).unwrap();
-    assert!(status.contains("1  upgrade required for newer features"), "{status}");
-    assert_eq!(NODE_NAMES.map(|name| world.status()[name]["feature_level"].clone()), [6, 6, 1]);
+    assert!(status.contains("5  upgrade required for newer features"), "{status}");
+    assert_eq!(NODE_NAMES.map(|name| world.status()[name]["feature_level"].clone()), [6, 6, 5]);
 
+    // The level of a member that is down is unknown.
     world.stop("ap-1");
-    expect_refusal(&world, "viewer", "ap-1 is unreachable and its level is unknown");
-    world.set_level("ap-1", Some(2));
-    world.run("ap-1");
-    world.wait_ready("ap-1");
-    until("level 2 is usable", || create_key(&world, "viewer").ok());
-    expect_refusal(&world, "shipper", "the shipper role (feature level 3): ap-1 has level 2.");
+    world.settle();
+    assert_channel_is_refused(&world);
 
-    restart(&mut world, "ap-1", None);
+    world.set_level("ap-1", None);
+    world.run("ap-1");
     world.wait_ready("ap-1");
     until("the leader records the level by itself", || {
         // The field is not named `level`, which JSON logs use for the severity.
@@ -73,7 +87,7 @@ fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
     }
     world.run("us-1");
     world.run("ap-1");
-    until("level 3 is usable with a member down", || create_key(&world, "shipper").ok());
+    until("the level is usable with a member down", || add_quoting_channel(&world).ok());
 }
 
 #[test]
@@ -89,11 +103,11 @@ fn member_that_cannot_apply_the_log_loses_its_workloads() {
     world.stop("ap-1");
     // The first entry that it cannot read is already in the log when it returns.
     world.settle();
-    create_key(&world, "shipper").unwrap();
-    world.set_level("ap-1", Some(2));
+    add_rules_with_a_secret_url(&world);
+    world.set_level("ap-1", Some(5));
     world.run("ap-1");
     until("ap-1 is refused", || {
-        let refusal = "ap-1 has feature level 2, but the cluster already uses level 6";
+        let refusal = "ap-1 has feature level 5, but the cluster needs level 6";
         world.output("ap-1").contains(refusal).then_some(())
     });
     until("the leader notices", || {

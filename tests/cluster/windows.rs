@@ -2,36 +2,15 @@
 
 use crate::os::tempdir;
 use crate::support::cluster::Cluster;
-use crate::support::command::{json, output, run, text};
+use crate::support::command::{json, output};
 use crate::support::http::{loss_count, metrics};
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{findings, site_owner};
 use crate::support::scenarios::windows::{assert_verified, write};
-use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::{settle, settle_all, until, wait_for_model};
-use models::bundle::Bundle;
 use std::ops::Range;
 use tokio::time::Instant;
-
-#[test]
-fn cluster_with_an_older_member_refuses_a_bundle_with_baselines() {
-    let world = ThreeNodes::start_at_level(Some(2));
-    let dir = world.dir();
-    for (hours, is_accepted) in [(0..30, false), (0..20, true)] {
-        write(dir, "good.log", hours);
-        output(dir, &["train", "good.log", "--output", "m"]);
-        // As an earlier release would have trained it.
-        let bundle = Bundle::decode(&std::fs::read(dir.join("m")).unwrap()).unwrap();
-        let earlier = bundle.with_pretrained(None).unwrap();
-        std::fs::write(dir.join("m"), earlier.encode().unwrap()).unwrap();
-
-        let registered = run(dir, &["bundle", "register", "m", "--cluster", "operator.toml"]);
-        let error = text(&registered.stderr);
-        assert_eq!(registered.status.success(), is_accepted, "{error}");
-        assert_eq!(error.contains("upgrade all nodes first"), !is_accepted, "{error}");
-    }
-}
 
 #[test]
 fn voters_are_supervised_and_their_loss_is_reported() {

@@ -158,7 +158,7 @@ def check_encryption(cluster: Cluster, bucket: Bucket) -> None:
     assert bucket.query("SELECT count(*) FROM events") == [[43]]
 
     export = cluster.dir / "export"
-    cluster.run("archive", "export", "--partitioned", "--to", str(export))
+    cluster.run("archive", "export", "--partitioned", "--out", str(export))
     found = bucket.query(f"""SELECT tenant, site, log, day::TEXT FROM read_parquet(
         '{export}/events/*/*/*/*/*.parquet', hive_partitioning = true) WHERE raw LIKE '%dora%'""")
     assert found == [["default", "eu", "security", "2026-01-05"]], found

@@ -59,7 +59,7 @@ fn incident_can_be_opened_and_labelled() {
     let console = format!("{} console --record seen.jsonl", env!("CARGO_BIN_EXE_watchfire"));
     terminal.tmux(&["new-session", "-d", "-x", "80", "-y", "24", &console]);
     let incidents = || -> Vec<Value> {
-        let output = run(dir, &["findings", "incidents", "--output", "json"]);
+        let output = run(dir, &["incidents", "list", "--output", "json"]);
         serde_json::from_slice(&output.stdout).unwrap()
     };
     let title = incidents()[0]["title"].as_str().unwrap().to_owned();
@@ -136,7 +136,7 @@ fn incidents_can_be_handed_over_and_merged_and_undo_spares_earlier_work() {
     let id = incident_id(&cluster, "ws1");
     let incident = || cluster.json(&format!("incidents show {id} --output json"));
     let finding = incident()["findings"][0].as_str().unwrap().to_owned();
-    cluster.run(&format!("findings set {finding} --classification tp"));
+    cluster.run(&format!("label {finding} tp"));
     let exception = json!({ "finding": finding, "reason": "weekly reset" });
     assert_eq!(cluster.request(0, "POST /api/v1/exceptions", &exception).0, 201);
 

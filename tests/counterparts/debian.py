@@ -98,7 +98,7 @@ def paths(logs):
 
 
 def incidents(logs):
-    return json.loads(watchfire("detect", "--no-state", "--json", *paths(logs)))["incidents"]
+    return json.loads(watchfire("detect", "--no-state", "--output=json", *paths(logs)))["incidents"]
 
 
 def assert_quiet(case):

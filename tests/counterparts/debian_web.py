@@ -37,7 +37,7 @@ def relayed_web_shell(case):
     """A warning leads to the line in the parser that declares the captured header."""
     request(PROXY, COMMANDS, f"-H 'X-Forwarded-For: {ATTACKER}'")
     assert_reported(case, PROXY, "Medium")
-    assert "`forwarded_for`" in watchfire("detect", "--no-state", "--json", "/var/log/haproxy.log")
+    assert "`forwarded_for`" in watchfire("detect", "--no-state", "--output=json", "/var/log/haproxy.log")
 
     Path("haproxy.yml").write_text(watchfire("parsers", "show", "haproxy").replace("# forwarded_for", "forwarded_for"))
     watchfire("parsers", "add", "haproxy.yml")

@@ -95,8 +95,8 @@ def run(cluster):
     until("the channel", lambda: acme.try_run("notify", "add", "hook", "webhook", hook.url, "--internal").returncode == 0)
     acme.run("rules", "add", cluster.write("branch.yml", RULE))
     acme.call("POST", "/api/v1/exceptions", {"host": "10.0.0.66", "reason": "scanner"})
-    cluster.run("generate", "--out", "sample", "--hours", 6)
-    cluster.run("train", "sample", "--output", "branch.model")
+    cluster.run("generate", "--out", "sample", "--duration", "6h")
+    cluster.run("train", "sample", "--out", "branch.model")
     acme.run("bundle", "register", "branch.model")
     for step in [["shadow", 1], ["canary", 1, "--region", "eu"], ["activate", 1]]:
         acme.run("bundle", *step)

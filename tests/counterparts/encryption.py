@@ -173,9 +173,9 @@ def restart_with(cluster, name, source):
 
 
 def signed_bundles(cluster):
-    cluster.run("generate", "--out", "good", "--seed", 1, "--hours", 1)
+    cluster.run("generate", "--out", "good", "--seed", 1, "--duration", "1h")
     for seed in (1, 2, 3):
-        cluster.run("train", "--output", f"{seed}.model", "--seed", seed, "good")
+        cluster.run("train", "--out", f"{seed}.model", "--seed", seed, "good")
     cluster.run("bundle", "register", "1.model")
     cluster.run("vault", "keygen", "publisher.key")
     public = cluster.run("bundle", "sign", "2.model", "--key", "publisher.key").split("trust ")[-1].split()[0]
@@ -236,7 +236,7 @@ def run(cluster):
         key.write_text(key.read_text().splitlines()[0])
 
     cluster.kill("us-1")
-    cluster.run("backup", "create", "--config", data(cluster, "us-1.toml"), "--to", "backup")
+    cluster.run("backup", "create", "--config", data(cluster, "us-1.toml"), "--out", "backup")
     assert_sealed(cluster.dir / "backup")
     refuses_other_keys(cluster)
     restores_with_the_key_beside_the_data(cluster)
@@ -251,7 +251,7 @@ def run(cluster):
     cluster.run("notify", "test", "hook")
     cluster.run("audit", "verify", "--file", data(cluster, "ap-1/audit.jsonl"), "--key-file", "kms")
 
-    cluster.run("archive", "export", "--to", "export", "--since", utc(NOW - 86_400))
+    cluster.run("archive", "export", "--out", "export", "--since", utc(NOW - 86_400))
     query = f"SELECT count(DISTINCT (source, \"offset\")) FROM '{cluster.dir}/export/*.parquet' WHERE raw LIKE '%{ACCOUNT}%'"
     assert duckdb.sql(query).fetchall()[0][0] == before[1]
     assert "export the records from" in cluster.run("audit")

@@ -16,7 +16,7 @@ SECTIONS = ["sources", "gaps", "retention", "encryption", "access", "access_chan
 
 
 def report(cluster, framework, *arguments):
-    result = cluster.try_run("report", "--controls", framework, "--out", "out", "--output", "json", *arguments)
+    result = cluster.try_run("evidence", "--controls", framework, "--out", "out", "--output", "json", *arguments)
     assert result.stdout, result.stderr
     return result.returncode, json.loads(result.stdout)
 
@@ -38,7 +38,7 @@ def run(cluster):
     cluster.call("POST", "/api/v1/keys", {"name": "=SUM(1)<b>", "role": "auditor"})
     cluster.run("privacy", "erase", "someone", "--yes")
 
-    period = ["--from", utc(HOUR - 6 * 3_600)]
+    period = ["--since", utc(HOUR - 6 * 3_600)]
     until("the hourly counts", lambda: rows(report(cluster, "soc2", *period)[1], "gaps")[0][1] == "121")
     for framework, control in [("soc2", "CC8.1"), ("pci", "10.5.1"), ("gdpr", "Art. 5(1)(e)")]:
         code, result = report(cluster, framework, *period)
@@ -56,9 +56,9 @@ def run(cluster):
     assert any("erase the data" in it[3] for it in rows(result, "data_requests"))
     assert [it[-1] for it in rows(result, "incidents") if it[0] == incident] == ["true_positive"]
     assert {it[2] for it in rows(result, "audit_chain")} == {"verified"}
-    _, earlier = report(cluster, "pci", "--from", "2026-01-01", "--to", "2026-01-31")
+    _, earlier = report(cluster, "pci", "--since", "2026-01-01", "--until", "2026-02-01")
     assert earlier["evidence"]["to"].startswith("2026-02-01") and not rows(earlier, "rule_changes")
-    assert "must begin before its end" in cluster.try_run("report", "--controls", "pci", "--from", "1d", "--to", "2d").stderr
+    assert "must begin before its end" in cluster.try_run("evidence", "--controls", "pci", "--since", "1d", "--until", "2d").stderr
 
     page = cluster.call("GET", "/evidence?controls=pci").decode()
     assert "10.7.2" in page and "=SUM(1)&lt;b&gt;" in page and "<b>," not in page

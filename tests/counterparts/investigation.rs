@@ -8,7 +8,7 @@ use std::fs;
 
 /// Generates and sends the logs of a campaign. Returns its actors, according to the labels.
 fn send_campaign(cluster: &Cluster, campaign: &str, format: &str) -> Vec<String> {
-    let options = format!("--campaign {campaign} --format {format} --hours 4 --rate 0.3");
+    let options = format!("--campaign {campaign} --format {format} --duration 4h --rate 0.3");
     cluster.run(&format!("generate --out {campaign} {options}"));
     cluster.run(&format!("send {campaign}"));
     cluster.settle();

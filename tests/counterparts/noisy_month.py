@@ -99,7 +99,7 @@ def subscribe(cluster: Cluster, siem: Service) -> None:
     env = cluster.env | {"WATCHFIRE_API_KEY": cluster.key}
     for name, options in (("stream", selection), ("consumer", ["--consumer", "cases"])):
         with open(cluster.dir / name, "w") as output:
-            cluster.spawn(os.environ["WATCHFIRE"], "tail", "--url", cluster.url(), "--json", *options,
+            cluster.spawn(os.environ["WATCHFIRE"], "tail", "--url", cluster.url(), "--output=ndjson", *options,
                           stdout=output, env=env)
     until("both are connected", lambda: b"watchfire_api_streams 2" in cluster.call("GET", "/metrics"))
 

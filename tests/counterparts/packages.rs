@@ -30,7 +30,7 @@ fn check_installation(root: &Path) {
         let mut command = Command::new(root.join("usr/bin/watchfire"));
         run_for_stdout(command.args(line.split(' ')).current_dir(&temp).env_clear())
     };
-    run("generate --out sample --hours 1 --campaign scan");
+    run("generate --out sample --duration 1h --campaign scan");
     assert!(run("detect sample --no-state").contains("scans ports"));
     let share = root.join("usr/share");
     run(&format!("config print {}", share.join("doc/watchfire/examples/us-1.toml").display()));

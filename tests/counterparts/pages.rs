@@ -190,7 +190,7 @@ fn operator_actions_are_visible_to_other_users() {
     let temp = tempfile::tempdir().unwrap();
     let dir = &temp.path().canonicalize().unwrap();
     std::fs::write(dir.join("good.log"), Conn::log(8, 0.2, false, 4_000)).unwrap();
-    let trained = run(dir, &["train", "good.log", "--output", "good.model"]);
+    let trained = run(dir, &["train", "good.log", "--out", "good.model"]);
     assert!(trained.status.success(), "{}", text(&trained.stderr));
     let _up = TestCluster::start(dir, reserve_ports(), &[]);
     for step in ["register good.model", "shadow 1"] {

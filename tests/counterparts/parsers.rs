@@ -12,7 +12,7 @@ fn community_rules_for_cloud_logs_work_unchanged() {
         ["cloudtrail", "entra-signin-audit", "github-audit", "kubernetes", "m365-entra", "okta"];
     for source in sources {
         let mut detect = watchfire(temp.path());
-        detect.args(["detect", "--no-state", "--json", "--no-shipped-rules", "--rules"]);
+        detect.args(["detect", "--no-state", "--output=json", "--no-built-in-rules", "--rules"]);
         let output = detect.arg(&rules).arg(logs.join(source)).output().unwrap();
         let warnings = text(&output.stderr);
         let about_rules: Vec<&str> = warnings

@@ -84,7 +84,7 @@ def restore(cluster, name):
 def erases(cluster, incident):
     for name in NODES:
         cluster.kill(name)
-        cluster.run("backup", "create", "--config", data(cluster, f"{name}.toml"), "--to", f"backup/{name}")
+        cluster.run("backup", "create", "--config", data(cluster, f"{name}.toml"), "--out", f"backup/{name}")
     for name in NODES:
         cluster.start_node(name)
     cluster.settle("--all")

@@ -193,7 +193,7 @@ fn approvals_and_protected_addresses_are_enforced() {
     assert!(replayed.contains("Block 198.51.100.7 for 60 minutes on edge"), "{replayed}");
     assert!(replayed.contains("not possible: 198.51.100.8 is protected"), "{replayed}");
     assert_eq!((site.blocks("198.51.100.7"), site.latest()), (0, Value::Null));
-    let replayed = site.run(&["playbook", "replay", "block address", "--days", "0"]);
+    let replayed = site.run(&["playbook", "replay", "block address", "--since", "0d"]);
     assert!(replayed.contains("matched 0 of 0 findings"), "{replayed}");
     // None of these runs gets as far as a block.
     let start_run = |attacker: &str, more: &[&str]| {

@@ -52,7 +52,7 @@ def run(cluster):
     cluster.settle("--all")
 
     cluster.env["WATCHFIRE_API_KEY"] = cluster.key
-    consume = ["tail", "--url", cluster.url(2), "--consumer", "soar", "--json", "--count"]
+    consume = ["tail", "--url", cluster.url(2), "--consumer", "soar", "--output=ndjson", "--count"]
     names = [json.loads(line)["entity"]["name"] for line in cluster.run(*consume, 2).splitlines()]
     assert sorted(names) == ["pc2.corp", "pc3.corp"]
     tail = cluster.spawn(os.environ["WATCHFIRE"], "tail", "--url", cluster.url(1), "--entity", "pc4", "--count", 1,

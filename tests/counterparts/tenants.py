@@ -40,7 +40,7 @@ def summary(incidents):
 
 def alone(cluster, lines):
     file = cluster.write("alone.log", "\n".join(lines) + "\n")
-    return summary(json.loads(cluster.run("detect", "--no-state", "--json", file))["incidents"])
+    return summary(json.loads(cluster.run("detect", "--no-state", "--output=json", file))["incidents"])
 
 
 def check_equal_addresses(cluster, tenants):
@@ -186,7 +186,7 @@ def check_restart(cluster, acme, hook):
         file.write_text(next(line for line in file.read_text().splitlines() if not line.startswith("#")) + "\n")
         if name == "ap-1":
             config = ["--config", data(cluster, "ap-1.toml")]
-            cluster.run("backup", "create", *config, "--to", "backup")
+            cluster.run("backup", "create", *config, "--out", "backup")
             shutil.rmtree(data(cluster, name))
             cluster.run("backup", "restore", *config, "--from", "backup")
             assert data(cluster, "ap-1/tenants/acme").is_dir()

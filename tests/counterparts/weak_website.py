@@ -115,7 +115,7 @@ def run(cluster):
         return {party["name"] for party in parties if party["role"] == "attacker"}
 
     def detect(*logs):
-        return attackers(json.loads(cluster.run("detect", "--no-state", "--json", *logs))["incidents"])
+        return attackers(json.loads(cluster.run("detect", "--no-state", "--output=json", *logs))["incidents"])
 
     everyone = {QUERY_INJECTION, FORM_INJECTION, SHELL, FILE_THEFT}
     # An access log does not show the data of a form.

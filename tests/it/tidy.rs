@@ -87,7 +87,6 @@ const HOST_EXEMPTIONS: &[(&str, &str)] = &[
     ("cluster/src/member/recovery.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/replication.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/replication/writes.rs", "tokio's clock, which simulations pause"),
-    ("cluster/src/rpc.rs", "tokio's clock, which simulations pause"),
     ("node/interfaces/admin/src/wait.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/testing.rs", "certificates are checked against the host's clock"),
     ("cluster/src/log_throttle.rs", "tokio's clock, which simulations pause"),

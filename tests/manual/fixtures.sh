@@ -59,7 +59,7 @@ api_key() {
 logs() {
     local directory
     for directory; do
-        watchfire generate --out "$directory" --hours 1 --rate 0.2 --campaign scan
+        watchfire generate --out "$directory" --duration 1h --rate 0.2 --campaign scan
     done
 }
 

@@ -27,7 +27,7 @@ fn detect(lines: impl IntoIterator<Item = impl ToString>) -> Value {
     let temp = tempfile::tempdir().unwrap();
     let log: String = lines.into_iter().map(|line| line.to_string() + "\n").collect();
     fs::write(temp.path().join("log"), log).unwrap();
-    let arguments = ["detect", "log", "--no-state", "--json", "--year", "2026"];
+    let arguments = ["detect", "log", "--no-state", "--output=json", "--year", "2026"];
     json(temp.path(), &arguments)["incidents"][0].take()
 }
 

@@ -11,14 +11,14 @@ use std::path::Path;
 
 fn detect(dir: &Path, log: &str, options: &str) -> Value {
     fs::write(dir.join("audit.json"), log).unwrap();
-    let line = format!("detect audit.json --parsers nimbus.yml --json {options}");
+    let line = format!("detect audit.json --parsers nimbus.yml --output json {options}");
     json(dir, &line.split_whitespace().collect::<Vec<_>>())
 }
 
 #[test]
 fn stolen_key_is_reported_for_its_account() {
     let temp = directory();
-    let report = detect(temp.path(), &(ordinary_days(400) + &stolen_key()), "--output out.json");
+    let report = detect(temp.path(), &(ordinary_days(400) + &stolen_key()), "--out out.json");
     assert_eq!(titles(&report["incidents"]), [STOLEN]);
     assert_eq!(items(&report["incidents"]).count(), 1);
     let advice = report["incidents"][0]["advice"].as_str().unwrap();
@@ -78,7 +78,7 @@ fn models_flag_unusual_calls_without_rules() {
         call(WEDNESDAY + n, &fields)
     };
     let log = ordinary_days(3_000) + &(0..60).map(one).collect::<String>();
-    let report = detect(temp.path(), &log, "--no-state --no-shipped-rules");
+    let report = detect(temp.path(), &log, "--no-state --no-built-in-rules");
     let found: Vec<_> = items(&report["incidents"]).map(|it| it["title"].to_string()).collect();
     assert!(found.len() == 1 && found[0].contains("user3: Anomalous Activity"), "{found:?}");
 }

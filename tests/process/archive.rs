@@ -21,7 +21,7 @@ fn saved_rule_matches_what_its_search_finds() {
         .unwrap();
         let explained = json(
             dir,
-            &[&["rules", "explain", "Saved: 1", "--rules", "rule.yml", "--json"][..], &LOGS]
+            &[&["rules", "explain", "Saved: 1", "--rules", "rule.yml", "--output=json"][..], &LOGS]
                 .concat(),
         );
         assert_eq!(explained["matches"], search(dir, &filter, &LOGS)["matched"], "{filter}");

@@ -3,7 +3,7 @@
 use crate::support::command::{text, try_run, watchfire};
 use std::os::unix::fs::PermissionsExt as _;
 
-const SMALL: [&str; 6] = ["bench", "--jobs", "--rounds", "1", "--hours", "0.4"];
+const SMALL: [&str; 6] = ["bench", "--jobs", "--rounds", "1", "--duration", "0.4h"];
 
 const RULE: &str = "title: Ping\nlogsource: {product: zeek}\ndetection:\n  it: {proto: icmp}\n  \
                     condition: it\n";
@@ -41,7 +41,7 @@ fn jobs_are_measured_for_both_binaries_and_the_peer() {
 fn generated_evtx_has_the_events_of_generated_json() {
     let temp = tempfile::tempdir().unwrap();
     let run = |arguments: &[&str]| try_run(temp.path(), arguments).unwrap();
-    run(&["generate", "--out=logs", "--hours=0.2", "--format=windows", "--format=evtx"]);
+    run(&["generate", "--out=logs", "--duration=0.2h", "--format=windows", "--format=evtx"]);
 
     let query = "* | table time, EventID, Channel, user, src_ip, Image, CommandLine";
     let events = |log| run(&["search", query, log, "--all", "--output=csv"]);

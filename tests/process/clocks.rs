@@ -14,7 +14,7 @@ fn detect_counts_and_analyzes_late_stream_events() {
     let stdin = std::fs::File::open(dir.join("auth.log")).unwrap();
     let mut detect = watchfire(dir);
     let output =
-        detect.args(["detect", "--no-state", "--json", "-"]).stdin(stdin).output().unwrap();
+        detect.args(["detect", "--no-state", "--output=json", "-"]).stdin(stdin).output().unwrap();
     let summary: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!(summary["losses"]["event_late"], 30, "{summary}");
     assert_eq!(summary["incidents"][0]["actors"][0]["name"], "45.0.0.1");

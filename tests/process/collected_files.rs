@@ -29,7 +29,7 @@ fn break_in(date: &str) -> String {
 }
 
 fn detect(dir: &Path, paths: &[&str]) -> Value {
-    json(dir, &[&["detect", "--no-state", "--json"], paths].concat())
+    json(dir, &[&["detect", "--no-state", "--output=json"], paths].concat())
 }
 
 fn only_incident(report: &Value) -> &Value {

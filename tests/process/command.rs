@@ -30,7 +30,7 @@ fn logs() -> tempfile::TempDir {
 fn closed_stdout_is_not_an_error() {
     let temp = tempfile::tempdir().unwrap();
     let mut child = watchfire(temp.path())
-        .args(["generate", "--out", "made", "--hours", "0.1"])
+        .args(["generate", "--out", "made", "--duration", "0.1h"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
@@ -59,7 +59,7 @@ fn unrecognized_records_are_reported() {
 fn exit_code_reflects_outcome() {
     let temp = logs();
     let dir = temp.path();
-    let found = run(dir, &["detect", "--no-state", "--json", "scan.log"]);
+    let found = run(dir, &["detect", "--no-state", "--output=json", "scan.log"]);
     assert_eq!(code(&found), 0, "{}", text(&found.stderr));
     let json: Value = serde_json::from_slice(&found.stdout).unwrap();
     assert_eq!(json["verdicts"]["total"], SCAN_EVERY + 200);
@@ -111,7 +111,7 @@ fn rule_file_may_be_utf16() {
                 detection:\r\n  flow: {proto: tcp}\r\n  condition: flow\r\n";
     let bytes: Vec<u8> = rule.encode_utf16().flat_map(u16::to_le_bytes).collect();
     std::fs::write(temp.path().join("rule.yml"), bytes).unwrap();
-    let arguments = ["detect", "--no-state", "--json", "--rules", "rule.yml", "good.log"];
+    let arguments = ["detect", "--no-state", "--output=json", "--rules", "rule.yml", "good.log"];
     let output = run(temp.path(), &arguments);
     assert!(text(&output.stdout).contains("Any TCP flow"), "{}", text(&output.stderr));
 }
@@ -119,7 +119,7 @@ fn rule_file_may_be_utf16() {
 #[test]
 fn unreadable_file_is_reported_and_the_others_are_read() {
     let temp = logs();
-    let arguments = ["detect", "--no-state", "--json", "good.log", "absent.log"];
+    let arguments = ["detect", "--no-state", "--output=json", "good.log", "absent.log"];
     let output = run(temp.path(), &arguments);
     assert_eq!(code(&output), 5);
     assert!(text(&output.stderr).contains("absent.log"));
@@ -132,7 +132,7 @@ fn unreadable_file_is_reported_and_the_others_are_read() {
 fn standard_input_is_read_to_its_end() {
     let temp = logs();
     let mut child = watchfire(temp.path())
-        .args(["detect", "--no-state", "--json", "-"])
+        .args(["detect", "--no-state", "--output=json", "-"])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
@@ -148,7 +148,7 @@ fn standard_input_is_read_to_its_end() {
 fn interrupted_run_prints_partial_results_and_exits_130() {
     let temp = logs();
     let mut child = watchfire(temp.path())
-        .args(["detect", "--no-state", "--json", "-"])
+        .args(["detect", "--no-state", "--output=json", "-"])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
@@ -170,8 +170,8 @@ fn interrupted_run_prints_partial_results_and_exits_130() {
 fn finding_verifies_unless_its_bundle_is_corrupt() {
     let temp = logs();
     let dir = temp.path();
-    let arguments = ["--state", "state", "--output", "found.ndjson", "scan.log"];
-    let trained = run(dir, &["train", "good.log", "--output", "good.bundle"]);
+    let arguments = ["--state", "state", "--out", "found.ndjson", "scan.log"];
+    let trained = run(dir, &["train", "good.log", "--out", "good.bundle"]);
     assert_eq!(code(&trained), 0, "{}", text(&trained.stderr));
     let output = run(dir, &[&["detect", "--model", "good.bundle"], &arguments[..]].concat());
     assert_eq!(code(&output), 0, "{}", text(&output.stderr));
@@ -206,7 +206,7 @@ fn finding_verifies_unless_its_bundle_is_corrupt() {
 fn locked_state_error_names_the_holder() {
     let temp = logs();
     let mut first = watchfire(temp.path())
-        .args(["detect", "--state", "state", "--follow", "good.log", "--output", "out"])
+        .args(["detect", "--state", "state", "--follow", "good.log", "--out", "out"])
         .stdout(Stdio::null())
         .spawn()
         .unwrap();
@@ -222,7 +222,7 @@ fn locked_state_error_names_the_holder() {
 }
 
 #[test]
-fn output_that_resembles_a_format_names_a_file_with_a_note() {
+fn unknown_format_is_refused_and_names_no_file() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
     let line = "Jan  1 10:00:00 web sshd[1]: Failed password for ann from 192.0.2.7 port 4 ssh2\n";
@@ -230,6 +230,6 @@ fn output_that_resembles_a_format_names_a_file_with_a_note() {
 
     let result = run(dir, &["detect", "auth.log", "--output", "csv"]);
 
-    assert!(String::from_utf8_lossy(&result.stderr).contains("--out names a file"), "{result:?}");
-    assert!(dir.join("csv").exists());
+    assert_eq!(result.status.code(), Some(2), "{result:?}");
+    assert!(!dir.join("csv").exists());
 }

@@ -33,7 +33,7 @@ fn detect_reports_impossible_travel_and_stores_its_context() {
 
     let usual = |n: i64| logon((n - 2_200) * 60, &format!("user{}", n % 20), BERLIN);
     fs::write(dir.join("good.log"), (0..2_200).map(usual).collect::<String>()).unwrap();
-    run_line(dir, "detect auth.log --baseline good.log --output found.jsonl --report report.html");
+    run_line(dir, "detect auth.log --baseline good.log --out found.jsonl --report report.html");
     let id = only_match(dir, "rule:impossible");
     let query = "country:jp asn:AS64500 zone:dmz owner:lee criticality:high asset:web1 servers";
     assert_eq!(only_match(dir, query), id);
@@ -80,7 +80,7 @@ fn filters_and_exceptions_trust_only_the_tables() {
     for condition in ["--host zone=LAB", "--account zone=automation", "--address asn=64500"] {
         run_line(dir, &format!("exceptions add {condition} --reason known"));
     }
-    run_line(dir, "detect auth.log forged.json --rules rules.yml --no-shipped-rules");
+    run_line(dir, "detect auth.log forged.json --rules rules.yml --no-built-in-rules");
     assert_eq!(entities(&findings(dir, &[])), ["10.2.0.2", "10.2.0.3", "10.2.0.4"]);
     let explained = run_line(dir, "rules explain important auth.log --rules rules.yml");
     assert!(explained.contains("5 records read, 4 match"), "{explained}");
@@ -128,7 +128,7 @@ fn follower_reloads_its_tables() {
     let dir = temp.path();
     write_tables(dir);
     let mut log = File::create(dir.join("auth.log")).unwrap();
-    let arguments = "detect --follow auth.log --rules rules.yml --context networks --output out";
+    let arguments = "detect --follow auth.log --rules rules.yml --context networks --out out";
     let mut follower = watchfire(dir);
     follower.args(arguments.split(' ')).stdout(Stdio::null());
     let mut follower = follower.stderr(File::create(dir.join("err")).unwrap()).spawn().unwrap();

@@ -17,7 +17,7 @@ fn syn_flood_is_one_finding_about_the_victim() {
     // The probes after the flood must not be counted together with its sources.
     Log::syn_flood().with(100..103, 1, |_| json!({})).write(dir);
     let title = "SYN flood against 10.0.0.80: 300 packets/s (usually none)";
-    assert_eq!(titles(&json(dir, &["detect", "conn.log", "--json"])["incidents"]), [title]);
+    assert_eq!(titles(&json(dir, &["detect", "conn.log", "--output=json"])["incidents"]), [title]);
     let [finding] = &findings(dir, &["--state"])[..] else { panic!("expected one finding") };
     assert_eq!(finding["entity"]["name"], "many sources against 10.0.0.80");
     let explained = output(dir, &["explain", finding["id"].as_str().unwrap()]);

@@ -19,11 +19,12 @@ fn new_device_shows_unusual_event_without_a_finding() {
     let dir = dir.path();
     std::fs::write(dir.join("good.log"), log("10.0.0.1", 2_400)).unwrap();
     std::fs::write(dir.join("new.log"), log("10.0.0.2", 200)).unwrap();
-    run(dir, "train good.log --output site.bin");
+    run(dir, "train good.log --out site.bin");
     let detect =
-        |more: &str| run(dir, &format!("detect --model site.bin --no-shipped-rules {more}"));
-    let json =
-        |log: &str| serde_json::from_str::<Value>(&detect(&format!("{log} --json"))).unwrap();
+        |more: &str| run(dir, &format!("detect --model site.bin --no-built-in-rules {more}"));
+    let json = |log: &str| {
+        serde_json::from_str::<Value>(&detect(&format!("{log} --output json"))).unwrap()
+    };
     assert_eq!(json("good.log")["new_devices"], serde_json::json!([]));
     let report = json("new.log");
     assert_eq!(report["findings"], 0, "{report}");

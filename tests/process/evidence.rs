@@ -12,7 +12,7 @@ fn detect_shows_every_rule_and_every_incident() {
     let dir = temp.path();
     write_logs(dir);
     let detect = ["detect", "--rules", "steps.yml", "windows.json", "auth.log"];
-    let summary = output(dir, &[&detect[..], &["--output", "found.jsonl"]].concat());
+    let summary = output(dir, &[&detect[..], &["--out", "found.jsonl"]].concat());
     let summary = summary.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!((0..HOSTS).all(|n| summary.contains(&format!("Host ws{n}:"))), "{summary}");
     assert_names_every_step(&summary);
@@ -22,8 +22,8 @@ fn detect_shows_every_rule_and_every_incident() {
     let id = finding_id(dir, "ws0", &["--state"]);
     assert_names_every_step(&output(dir, &["explain", &id]));
     assert_names_every_step(&output(dir, &["findings", "show", &id, "--state"]));
-    assert_separate(&json(dir, &["findings", "incidents", "--state", "--output", "json"]));
-    let page = output(dir, &["findings", "incidents", "--state", "--limit", "5", "--offset", "20"]);
+    assert_separate(&json(dir, &["incidents", "list", "--state", "--output", "json"]));
+    let page = output(dir, &["incidents", "list", "--state", "--limit", "5", "--offset", "20"]);
     assert!(page.ends_with("5 of 31 incidents; next page: --offset 25\n"), "{page}");
 
     // A later run numbers its examples from the start, and must not replace the only ones of rules.

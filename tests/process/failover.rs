@@ -14,7 +14,7 @@ fn send_to_eu(cluster: &Cluster, name: &str, log: &str) {
 }
 
 fn incidents_on(cluster: &Cluster, node: &str) -> Vec<Value> {
-    let listed = cluster.json(&format!("findings incidents --output json --node {node}"));
+    let listed = cluster.json(&format!("incidents list --output json --node {node}"));
     items(&listed).cloned().collect()
 }
 

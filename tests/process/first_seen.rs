@@ -16,7 +16,7 @@ fn detect(log: &str, options: &[&str]) -> String {
 }
 
 fn incidents(log: &str) -> Value {
-    serde_json::from_str::<Value>(&detect(log, &["--json"])).unwrap()["incidents"].take()
+    serde_json::from_str::<Value>(&detect(log, &["--output=json"])).unwrap()["incidents"].take()
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn forgotten_and_omitted_values_are_reported() {
     let commands: String = (0..400).map(|n| sudo(24 * HOUR + 40 + n, &program(n))).collect();
     let log = usual_session(0) + &odd_session(24 * HOUR, OUTSIDE) + &commands;
 
-    let summary: Value = serde_json::from_str(&detect(&log, &["--json"])).unwrap();
+    let summary: Value = serde_json::from_str(&detect(&log, &["--output=json"])).unwrap();
 
     assert!(summary["losses"]["known_value_evicted"].as_u64() > Some(0), "{}", summary["losses"]);
     assert!(summary["incidents"].to_string().contains("further values, not listed"));

@@ -22,7 +22,7 @@ fn detect_bounds_the_findings_of_distributed_guessing() {
     let dir = temp.path();
     let guesses: String = (0..900).map(|n| failure(i64::from(n / 10), &address(n))).collect();
     std::fs::write(dir.join("auth.log"), guesses).unwrap();
-    let summary = json(dir, &["detect", "--no-state", "--json", "auth.log"]);
+    let summary = json(dir, &["detect", "--no-state", "--output=json", "auth.log"]);
     assert_eq!(summary["findings"], 256 + 1);
     assert_eq!(summary["incidents"].as_array().unwrap().len(), 1);
 }

@@ -29,7 +29,7 @@ fn stderr(output: &Output) -> String {
 fn forecast_is_deterministic_with_ordered_intervals() {
     let dir = tempfile::tempdir().unwrap();
     std::fs::write(dir.path().join("in.csv"), table(21, "gate")).unwrap();
-    let arguments = ["--input", "in.csv", "--horizon", "48", "--output", "out.csv"];
+    let arguments = ["--input", "in.csv", "--horizon", "48", "--out", "out.csv"];
     let page = ["--report", "r.html"];
     let output = forecast(dir.path(), &[&arguments[..], &page].concat());
     assert!(output.status.success(), "{}", stderr(&output));

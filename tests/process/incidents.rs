@@ -32,7 +32,7 @@ fn cli_triages_and_merges_in_a_local_store() {
     // A run reports the incidents that an analyst has merged as one.
     cli.json(&format!("merge {id} {}", string(&cli.incident_on("ws2", 1)["id"])));
     let logs = ["ws1", "ws2"].map(|host| write_attack(dir, host, 11));
-    let output = run(dir, &["detect", "--json", "--state", "state", &logs[0], &logs[1]]);
+    let output = run(dir, &["detect", "--output=json", "--state", "state", &logs[0], &logs[1]]);
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
     let reported: Vec<_> = items(&report["incidents"]).collect();
     assert!(reported.len() == 1 && reported[0]["id"] == id, "{reported:?}");

@@ -12,7 +12,7 @@ use serde_json::Value;
 const HOUR: i64 = 3_600;
 const DAY: i64 = 24 * HOUR;
 
-const DETECT: [&str; 6] = ["detect", "auth.log", "--no-state", "--json", "--year", "2026"];
+const DETECT: [&str; 6] = ["detect", "auth.log", "--no-state", "--output=json", "--year", "2026"];
 
 fn incidents(log: &str) -> Value {
     let temp = tempfile::tempdir().unwrap();
@@ -190,7 +190,10 @@ fn new_evidence_overtakes_decisions_in_the_local_state() {
     let mut detect = |more: String| {
         log += &more;
         std::fs::write(temp.path().join("auth.log"), &log).unwrap();
-        json(temp.path(), &["detect", "auth.log", "--state", "state", "--json", "--year", "2026"]);
+        json(
+            temp.path(),
+            &["detect", "auth.log", "--state", "state", "--output=json", "--year", "2026"],
+        );
         cli.json("list")
     };
     let id = string(&detect(guesses(0, "kim", OUTSIDE))[0]["id"]);

@@ -15,7 +15,7 @@ const ANOMALY_LINE: usize = 208;
 /// Runs `detect` and returns the anomalous event's finding ID, bundle and score.
 fn detect(dir: &Path, file: &str) -> (String, String, f64) {
     let run = ["detect", "--baseline", "good.log", "--state", "st", "--budget", "0.1%", "--quiet"];
-    output(dir, &[&run[..], &["--output", file, "odd.log"]].concat());
+    output(dir, &[&run[..], &["--out", file, "odd.log"]].concat());
     let written = std::fs::read_to_string(dir.join(file)).unwrap();
     let findings = written.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
     let example = |f: &Value| f["unmapped"]["watchfire"]["examples"][0].clone();

@@ -4,7 +4,7 @@ use crate::support::command::run_line;
 
 #[test]
 fn simulated_month_has_models_after_first_day() {
-    let printed = run_line(tempfile::tempdir().unwrap().path(), "learning month --days 1");
+    let printed = run_line(tempfile::tempdir().unwrap().path(), "learning month --duration 1d");
     assert!(printed.contains("on schedule, flow: better"), "{printed}");
 }
 
@@ -12,7 +12,7 @@ fn simulated_month_has_models_after_first_day() {
 fn finding_labelled_expected_is_not_reported_again() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
-    run_line(dir, "generate --out day --hours 0.2 --campaign scan");
+    run_line(dir, "generate --out day --duration 0.2h --campaign scan");
     let printed = run_line(dir, "detect day/conn.log --state state");
     let finding = printed.split_once("watchfire explain ").unwrap().1.split_whitespace().next();
     run_line(dir, &format!("label {} expected --state state", finding.unwrap()));

@@ -26,7 +26,7 @@ fn detect_summary_counts_its_losses() {
     let dir = temp.path();
     write_indicator_logs(dir);
     output(dir, &["indicators", "add", "feed", "list.txt"]);
-    let summary = json_output(dir, &["detect", "--json", "many.log"]);
+    let summary = json_output(dir, &["detect", "--output=json", "many.log"]);
     assert_eq!(summary["losses"], json!({ "indicator_hit_dropped": 3 }));
 
     // Each day opens another timeline for the same address, on a host with its own clock.

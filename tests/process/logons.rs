@@ -26,7 +26,8 @@ fn typo(secs: i64, user: &str, from: &str) -> String {
 fn incidents(log: &str) -> Vec<Value> {
     let temp = tempfile::tempdir().unwrap();
     std::fs::write(temp.path().join("auth.log"), log).unwrap();
-    let arguments = "detect auth.log --no-state --json --year 2026 --background-severity findings";
+    let arguments =
+        "detect auth.log --no-state --output json --year 2026 --background-severity findings";
     let report = json(temp.path(), &arguments.split(' ').collect::<Vec<_>>());
     items(&report["incidents"]).filter(|it| it["severity_id"].as_u64() > Some(2)).cloned().collect()
 }
@@ -177,7 +178,8 @@ fn time_zone_leaves_logs_in_utc_unchanged() {
         .replace(" web1", "Z web2");
     std::fs::write(temp.path().join("local.log"), local).unwrap();
     std::fs::write(temp.path().join("utc.log"), utc).unwrap();
-    let arguments = "detect local.log utc.log --no-state --json --year 2026 --timezone +02:00";
+    let arguments =
+        "detect local.log utc.log --no-state --output json --year 2026 --timezone +02:00";
     let report = json(temp.path(), &arguments.split(' ').collect::<Vec<_>>());
     assert_eq!(report["first_event"]["time"], "2026-01-05T09:00:00Z");
     assert_eq!(report["last_event"]["time"], "2026-01-05T09:00:29Z");

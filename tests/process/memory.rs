@@ -14,7 +14,14 @@ fn examples_of_many_findings_move_to_a_file_without_changing_the_results() {
     std::fs::write(dir.join("auth.log"), (0..18_000).map(guess).collect::<String>()).unwrap();
     let detect = |temporary: &str| {
         let mut command = watchfire(dir);
-        command.args(["detect", "auth.log", "--no-state", "--json", "--output", "findings.json"]);
+        command.args([
+            "detect",
+            "auth.log",
+            "--no-state",
+            "--output=json",
+            "--out",
+            "findings.json",
+        ]);
         let output = command.env("TMPDIR", dir.join(temporary)).output().unwrap();
         assert!(output.status.success(), "{}", text(&output.stderr));
         let summary: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();

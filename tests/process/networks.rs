@@ -9,8 +9,10 @@ use serde_json::{Value, json};
 fn detect(log: &str, options: &[&str]) -> Vec<String> {
     let temp = tempfile::tempdir().unwrap();
     std::fs::write(temp.path().join("zeek.json"), log).unwrap();
-    let report =
-        json(temp.path(), &[&["detect", "zeek.json", "--no-state", "--json"], options].concat());
+    let report = json(
+        temp.path(),
+        &[&["detect", "zeek.json", "--no-state", "--output=json"], options].concat(),
+    );
     items(&report["incidents"]).map(|it| it["title"].as_str().unwrap().to_owned()).collect()
 }
 
@@ -30,7 +32,7 @@ fn public_addresses_are_internal_if_listed_or_marked() {
 fn ordinary_hours_with_public_addresses_raise_no_incident() {
     let temp = tempfile::tempdir().unwrap();
     // Suricata does not mark local addresses.
-    let generate = "generate --out day --hours 2 --public-addresses --format eve --format auth";
+    let generate = "generate --out day --duration 2h --public-addresses --format eve --format auth";
     run_line(temp.path(), generate);
     let log = std::fs::read_to_string(temp.path().join("day/auth.log")).unwrap();
     assert!(log.contains("pam_sss(sshd:auth): authentication failure") && log.contains(" 240.20."));
@@ -50,8 +52,8 @@ fn training_learns_the_baselines_of_listed_networks() {
         })
     });
     std::fs::write(temp.path().join("conn.json"), flows).unwrap();
-    run_line(temp.path(), "train conn.json --output own --internal-networks 192.0.2.0/24");
-    run_line(temp.path(), "train conn.json --output other");
+    run_line(temp.path(), "train conn.json --out own --internal-networks 192.0.2.0/24");
+    run_line(temp.path(), "train conn.json --out other");
     let size = |name| temp.path().join(name).metadata().unwrap().len();
     assert!(size("own") > size("other"));
 }

@@ -16,7 +16,8 @@ fn titles(logs: &[&str], min_severity: u64) -> Vec<String> {
     for (number, log) in logs.iter().enumerate() {
         std::fs::write(temp.path().join(format!("{number}.log")), log).unwrap();
     }
-    let summary = json(temp.path(), &["detect", ".", "--no-state", "--json", "--year", "2026"]);
+    let summary =
+        json(temp.path(), &["detect", ".", "--no-state", "--output=json", "--year", "2026"]);
     items(&summary["incidents"])
         .filter(|incident| incident["severity_id"].as_u64() >= Some(min_severity))
         .map(|incident| incident["title"].as_str().unwrap().to_owned())

@@ -20,16 +20,16 @@ fn generate(dir: &Path, out: &str, arguments: &[&str]) {
 /// Generates `days` days of 100 accounts, and returns the report of `detect` with `arguments`.
 fn detect_days(dir: &Path, days: usize, arguments: &[&str]) -> Value {
     let hours = (24 * days).to_string();
-    let span = ["--format", "services", "--users", "100", "--start", MONDAY, "--hours", &hours];
+    let span = ["--format", "services", "--users", "100", "--start", MONDAY, "--duration", &hours];
     generate(dir, "days", &span);
-    json(dir, &[&["detect", "days", "--no-state", "--json"], arguments].concat())
+    json(dir, &[&["detect", "days", "--no-state", "--output=json"], arguments].concat())
 }
 
 #[test]
 fn every_record_is_read_as_a_typed_event() {
     let temp = tempfile::tempdir().unwrap();
     // An event without a class is reported as unrecognized only if no rule applies to its source.
-    let report = detect_days(temp.path(), 1, &["--no-shipped-rules"]);
+    let report = detect_days(temp.path(), 1, &["--no-built-in-rules"]);
     assert_eq!(items(&report["sources"]).count(), 10);
     for source in items(&report["sources"]) {
         let path = temp.path().join(source["name"].as_str().unwrap());
@@ -51,7 +51,7 @@ fn serious_incidents(report: &Value) -> Vec<String> {
 fn findings_stay_within_the_noise_budget() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
-    let report = detect_days(dir, DAYS, &["--output", "found.json"]);
+    let report = detect_days(dir, DAYS, &["--out", "found.json"]);
     let events = report["intake"]["events"].as_u64().unwrap() as usize;
     assert!((20_000..60_000).contains(&(events / DAYS)), "{events}");
     let incidents = serious_incidents(&report);
@@ -67,9 +67,10 @@ fn findings_stay_within_the_noise_budget() {
 fn models_that_know_only_the_night_report_browsing_as_low() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
-    generate(dir, "night", &["--start", "2026-01-06T00:00:00Z", "--hours", "9"]);
+    generate(dir, "night", &["--start", "2026-01-06T00:00:00Z", "--duration", "9h"]);
 
-    let report = json(dir, &["detect", "night", "--no-state", "--json", "--output", "found.json"]);
+    let report =
+        json(dir, &["detect", "night", "--no-state", "--output=json", "--out", "found.json"]);
     assert_eq!(serious_incidents(&report), Vec::<String>::new());
 
     // The entropy of the path "/" is a negative zero to the models.
@@ -82,10 +83,10 @@ fn models_that_know_only_the_night_report_browsing_as_low() {
 fn morning_logons_are_ordinary_after_a_night_of_monitoring() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
-    let span = ["--start", "2026-01-06T00:00:00Z", "--hours", "10"];
+    let span = ["--start", "2026-01-06T00:00:00Z", "--duration", "10h"];
     generate(dir, "night", &[&["--format", "windows", "--seed", "4"], &span[..]].concat());
 
-    let report = json(dir, &["detect", "night", "--no-state", "--json"]);
+    let report = json(dir, &["detect", "night", "--no-state", "--output=json"]);
     assert_eq!(serious_incidents(&report), Vec::<String>::new());
 }
 
@@ -93,9 +94,9 @@ fn morning_logons_are_ordinary_after_a_night_of_monitoring() {
 fn log_does_not_depend_on_the_other_formats() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
-    generate(dir, "okta", &["--hours", "1", "--format", "okta"]);
-    generate(dir, "auth", &["--hours", "1", "--format", "auth"]);
-    generate(dir, "all", &["--hours", "1", "--format", "auth", "--format", "services"]);
+    generate(dir, "okta", &["--duration", "1h", "--format", "okta"]);
+    generate(dir, "auth", &["--duration", "1h", "--format", "auth"]);
+    generate(dir, "all", &["--duration", "1h", "--format", "auth", "--format", "services"]);
     let read = |path: &str| std::fs::read_to_string(dir.join(path)).unwrap();
     assert!(read("okta/okta.json").contains("user.session.start"));
     assert!(read("okta/okta.json") == read("all/okta.json"));

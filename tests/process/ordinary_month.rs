@@ -14,7 +14,7 @@ const COMMAND: &str =
 fn losses(log: String) -> Value {
     let temp = tempfile::tempdir().unwrap();
     std::fs::write(temp.path().join("log"), log).unwrap();
-    json(temp.path(), &["detect", "log", "--no-state", "--json"])["losses"].take()
+    json(temp.path(), &["detect", "log", "--no-state", "--output=json"])["losses"].take()
 }
 
 #[test]

@@ -16,7 +16,7 @@ fn rules_match_names_and_packet_features_of_a_capture() {
         ("PacketRule", "flow", "syn_pkts: 2, pkt_size_max|gt: 80, pkt_gap_max|lt: 0.2"),
     ];
     rules.iter().for_each(|rule| add_rule(dir, rule.0, rule.1, rule.2));
-    output(dir, &["detect", "a.pcap", "--no-state", "--rules", "rules", "--output", "found"]);
+    output(dir, &["detect", "a.pcap", "--no-state", "--rules", "rules", "--out", "found"]);
     let found = fs::read_to_string(dir.join("found")).unwrap();
     for (title, ..) in rules {
         assert!(found.contains(title), "{title}: {found}");

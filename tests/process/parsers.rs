@@ -17,14 +17,15 @@ fn parser_of_the_guide_detects_password_guessing() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
     write_example(dir);
-    let shown = json(dir, &["parsers", "explain", "shop.log", "--parsers", "shop.yml", "--json"]);
+    let shown =
+        json(dir, &["parsers", "explain", "shop.log", "--parsers", "shop.yml", "--output=json"]);
     let classes: Vec<&Value> = items(&shown).map(|it| &it["typed"]["class"]).collect();
     assert_eq!(classes, ["authentication", "authentication", "api"]);
     assert!(run_line(dir, "parsers test shop.yml").contains("1 of 1 tests passed"));
     assert_eq!(run_line(dir, "parsers add shop.yml"), "added the parser shop (1 test)\n");
     assert_eq!(run_line(dir, "parsers show shop"), guide_block("yaml"));
 
-    let report = json(dir, &["detect", "attack.log", "--json", "--output", "found.json"]);
+    let report = json(dir, &["detect", "attack.log", "--output=json", "--out", "found.json"]);
     assert_eq!(report["incidents"][0]["severity"], "Critical", "{report}");
     let found = std::fs::read_to_string(dir.join("found.json")).unwrap();
     assert!(found.contains("signed in, ***") && !found.contains("7f3a9c"), "{found}");
@@ -58,7 +59,7 @@ fn faulty_parser_is_explained_and_not_added() {
 fn built_in_parsers_pass_their_tests_and_are_in_the_guide() {
     let temp = tempfile::tempdir().unwrap();
     run_line(temp.path(), "parsers test");
-    let listed = json(temp.path(), &["parsers", "list", "--json"]);
+    let listed = json(temp.path(), &["parsers", "list", "--output=json"]);
     assert!(items(&listed).count() >= 24);
     for name in items(&listed).map(|it| it["name"].as_str().unwrap()) {
         assert!(
@@ -82,7 +83,7 @@ fn rule_for_the_earlier_log_source_of_fortigate_matches() {
     std::fs::write(dir.join("fg1.log"), record).unwrap();
     std::fs::write(dir.join("vpn.yml"), rule).unwrap();
 
-    run_line(dir, "detect fg1.log --year 2026 --no-state --rules vpn.yml --output found.json");
+    run_line(dir, "detect fg1.log --year 2026 --no-state --rules vpn.yml --out found.json");
     let found = std::fs::read_to_string(dir.join("found.json")).unwrap();
     assert!(found.contains("Failed VPN logon"), "{found}");
     for query in ["FTNTFGTsubtype:vpn|count", "subtype:vpn|count"] {

@@ -19,7 +19,7 @@ fn detect(peer: &str, options: &[&str]) -> Value {
         .unwrap();
     std::fs::write(temp.path().join("cdn.csv"), "network,zone\n198.51.100.0/24,proxy\n").unwrap();
 
-    json(temp.path(), &[&["detect", "access.log", "--no-state", "--json"], options].concat())
+    json(temp.path(), &[&["detect", "access.log", "--no-state", "--output=json"], options].concat())
 }
 
 fn actors(report: &Value) -> Vec<&str> {

@@ -7,7 +7,7 @@ use std::path::Path;
 
 /// Generates a `conn.log` and returns its header lines and records.
 fn conn(dir: &Path) -> (Vec<String>, Vec<String>) {
-    let arguments = "generate --out made --hours 3 --rate 1 --format zeek-tsv".split(' ');
+    let arguments = "generate --out made --duration 3h --rate 1 --format zeek-tsv".split(' ');
     assert!(watchfire(dir).args(arguments).output().unwrap().status.success());
     let text = std::fs::read_to_string(dir.join("made/conn.log")).unwrap();
     let lines = text.lines().map(ToOwned::to_owned);
@@ -33,7 +33,7 @@ fn quality_changes(
         out.push(fields.join("\t"));
     }
     std::fs::write(dir.join("conn.log"), out.join("\n") + "\n").unwrap();
-    let arguments = ["detect", "--no-state", "--json", "conn.log"];
+    let arguments = ["detect", "--no-state", "--output=json", "conn.log"];
     let output = watchfire(dir).args(arguments).output().unwrap();
     let json: Value = serde_json::from_slice(&output.stdout).unwrap();
     let source = &json["sources"][0];

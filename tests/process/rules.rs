@@ -66,7 +66,7 @@ fn findings_for(dir: &Path, program: &str) -> String {
     std::fs::write(dir.join("log.json"), record).unwrap();
     // `--output` appends, so remove the previous file.
     let _ = std::fs::remove_file(dir.join("found.ndjson"));
-    run(dir, 0, &["detect", "log.json", "--output", "found.ndjson", "--no-state"]);
+    run(dir, 0, &["detect", "log.json", "--out", "found.ndjson", "--no-state"]);
     std::fs::read_to_string(dir.join("found.ndjson")).unwrap()
 }
 

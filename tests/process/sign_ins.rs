@@ -14,7 +14,7 @@ fn detect(files: &[Vec<Value>]) -> Value {
         let page = json!({ "value": records });
         std::fs::write(temp.path().join(format!("{number}.json")), page.to_string()).unwrap();
     }
-    json(temp.path(), &["detect", ".", "--no-state", "--json"])
+    json(temp.path(), &["detect", ".", "--no-state", "--output=json"])
 }
 
 fn reports_travel(records: Vec<Value>) -> bool {

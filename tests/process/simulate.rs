@@ -146,7 +146,7 @@ fn experiment_without_a_world_stays_virtual_and_states_the_limits() {
     let dir = dir.path();
 
     let printed = output(dir, &RUN);
-    let summary = json(dir, &["simulate", "run", "mine.toml", "--json"]);
+    let summary = json(dir, &["simulate", "run", "mine.toml", "--output=json"]);
     let replayed = output(dir, &["simulate", "replay", REPORT]);
 
     let report = report(dir);

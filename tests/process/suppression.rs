@@ -8,7 +8,7 @@ fn exception_suppresses_finding_until_removed() {
     let dir = tempfile::tempdir().unwrap();
     let dir = dir.path();
     std::fs::write(dir.join("scan.log"), Conn::log(7, 0.2, true, SCAN_EVERY + 200)).unwrap();
-    let detect = || json(dir, &["detect", "--quiet", "--json", "scan.log"]);
+    let detect = || json(dir, &["detect", "--quiet", "--output=json", "scan.log"]);
     let before = detect();
     let listed = json(dir, &["findings", "list", "--state", "--output", "json"]);
     let id = listed["threats"][0]["id"].as_str().unwrap().to_owned();
@@ -41,7 +41,9 @@ fn proposed_exception_covers_only_the_same_actor_and_object() {
             "TargetSid": "S-1-5-21-1-2-3-512", "MemberSid": format!("S-1-5-21-1-2-3-{member}"),
         });
         std::fs::write(dir.join("security.json"), format!("{record}\n")).unwrap();
-        json(dir, &["detect", "--quiet", "--json", "security.json"])["findings"].as_u64().unwrap()
+        json(dir, &["detect", "--quiet", "--output=json", "security.json"])["findings"]
+            .as_u64()
+            .unwrap()
     };
     assert_eq!(findings_when_adding("helpdesk", 1104), 1);
 
@@ -83,7 +85,8 @@ fn proposed_exception_for_an_account_covers_only_its_addresses() {
             let line = |address| format!("2026-01-05T08:00:00Z [db] backup {address} export\n");
             std::fs::write(dir.join("db.log"), String::from_iter(addresses.iter().map(line)))
                 .unwrap();
-            let detect = ["detect", "--json", "--parsers=db.yml", "--rules=rule.yml", "db.log"];
+            let detect =
+                ["detect", "--output=json", "--parsers=db.yml", "--rules=rule.yml", "db.log"];
             json(dir, &detect)["findings"].as_u64().unwrap()
         };
         assert_eq!(findings_for(known), 1);
@@ -109,7 +112,7 @@ fn stored_indicator_list_is_used_by_detect() {
                \"proto\":\"tcp\",\"conn_state\":\"SF\"}\n";
     std::fs::write(dir.join("conn.log"), log).unwrap();
     let found = |more: &[&str]| {
-        let run = json(dir, &[&["detect", "--quiet", "--json", "conn.log"], more].concat());
+        let run = json(dir, &[&["detect", "--quiet", "--output=json", "conn.log"], more].concat());
         run["findings"].as_u64().unwrap()
     };
     assert_eq!(found(&[]), 1);

@@ -28,8 +28,8 @@ title: "\e[2Jinvalid"
 
     for command in [
         "detect log.json --no-state",
-        "detect log.json --no-state --json",
-        "detect log.json --no-state --output -",
+        "detect log.json --no-state --output json",
+        "detect log.json --no-state --out -",
         "rules explain valid log.json",
     ] {
         let arguments: Vec<&str> = command.split(' ').chain(["--rules", "rules.yml"]).collect();

@@ -43,7 +43,7 @@ fn parse_rows(lines: &str) -> Vec<Value> {
 }
 
 fn detect(dir: &Path, options: &str) -> String {
-    run_line(dir, &format!("detect events.json --no-shipped-rules --rules rules.yml {options}"))
+    run_line(dir, &format!("detect events.json --no-built-in-rules --rules rules.yml {options}"))
 }
 
 fn timeline(dir: &Path, options: &str) -> Vec<Value> {

@@ -49,7 +49,7 @@ fn housekeeping_of_supported_programs_is_not_reported() {
     let directory = tempfile::tempdir().unwrap();
     std::fs::write(directory.path().join("mixed.log"), log).unwrap();
 
-    let output = run(directory.path(), &["detect", "--no-state", "--json", "mixed.log"]);
+    let output = run(directory.path(), &["detect", "--no-state", "--output=json", "mixed.log"]);
 
     assert!(output.status.success(), "{output:?}");
     let summary: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -64,7 +64,7 @@ fn unknown_json_is_reported_after_the_models_have_learned_from_it() {
     };
     std::fs::write(directory.path().join("a.json"), (0..6_000).map(record).collect::<String>())
         .unwrap();
-    let output = run(directory.path(), &["detect", "--no-state", "--json", "a.json"]);
+    let output = run(directory.path(), &["detect", "--no-state", "--output=json", "a.json"]);
     let summary: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert!(summary["bundle"].is_object(), "the log is too short for this test");
     assert!(
@@ -94,7 +94,7 @@ fn follow_after_detect_reads_only_new_records() {
     let mut file = std::fs::File::options().append(true).open(&log).unwrap();
     file.write_all(logons("198.51.100.8", 100).replace("T10:", "T11:").as_bytes()).unwrap();
     let arguments =
-        ["detect", "--state", "state", "--follow", "--json", "--output", "out", "auth.log"];
+        ["detect", "--state", "state", "--follow", "--output=json", "--out", "out", "auth.log"];
     let follower = watchfire(dir).args(arguments).stdout(Stdio::piped()).spawn().unwrap();
     until("the new attack is found", || {
         std::fs::read_to_string(dir.join("out")).ok().filter(|it| it.contains("198.51.100.8"))

@@ -17,7 +17,7 @@ const TITLE: &str = "Host 10.0.0.7: Possible data exfiltration";
 
 /// Returns the incidents of at least medium severity that `detect` reports.
 fn detect(dir: &Path, arguments: &[&str]) -> Vec<Value> {
-    let summary = json(dir, &[&["detect", "--json", "--year", "2026"], arguments].concat());
+    let summary = json(dir, &[&["detect", "--output=json", "--year", "2026"], arguments].concat());
     items(&summary["incidents"])
         .filter(|it| it["severity_id"].as_u64() >= Some(3))
         .cloned()
@@ -69,7 +69,7 @@ fn bundle_carries_the_baselines() {
     write(dir, "monday.log", 0..30);
     write(dir, "later.log", 176..180);
     for name in ["one.model", "two.model"] {
-        let trained = output(dir, &["train", "monday.log", "--output", name]);
+        let trained = output(dir, &["train", "monday.log", "--out", name]);
         assert!(trained.contains("30 stored baselines"), "{trained}");
     }
     assert_eq!(fs::read(dir.join("one.model")).unwrap(), fs::read(dir.join("two.model")).unwrap());
@@ -87,7 +87,7 @@ fn training_learns_baselines_from_a_pipe_or_says_why_not() {
         let pipe = dir.join("pipe");
         std::thread::spawn(move || fs::write(pipe, HEADER.to_owned() + &office(0..30, 90)));
         let mut command = watchfire(dir);
-        command.args(["train", "--output", "m"]).args(inputs);
+        command.args(["train", "--out", "m"]).args(inputs);
         let mut training = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         assert!(until("training ends", || training.try_wait().unwrap()).success());
         let output = training.wait_with_output().unwrap();
@@ -108,7 +108,7 @@ fn training_warns_about_baselines_that_do_not_fit() {
     let day = (0..3).flat_map(|turn| (0..2_100).map(move |n| host(turn * 780, n)));
     fs::write(dir.join("many.log"), HEADER.to_owned() + &day.collect::<String>()).unwrap();
     write(dir, "later.log", 30..31);
-    for command in ["train many.log --output m", "detect later.log --baseline many.log"] {
+    for command in ["train many.log --out m", "detect later.log --baseline many.log"] {
         let warning = text(&run(dir, &command.split(' ').collect::<Vec<_>>()).stderr);
         assert!(warning.contains("at most 2048 hosts and accounts, and the logs have 2100"));
     }
@@ -124,7 +124,7 @@ fn follower_keeps_its_baselines_across_a_restart() {
         // A rule reports the last line, which shows that the follower has read everything.
         let marker = flow(hours.end * 60, 99, host, 5_000_000_000);
         log.write_all((office(hours, 90) + &marker).as_bytes()).unwrap();
-        let arguments = ["detect", "--follow", "conn.log", "--output", "found.jsonl"];
+        let arguments = ["detect", "--follow", "conn.log", "--out", "found.jsonl"];
         let mut follower = watchfire(dir).args(arguments).stdout(Stdio::null()).spawn().unwrap();
         let found = || fs::read_to_string(dir.join("found.jsonl")).ok();
         let found =

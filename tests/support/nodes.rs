@@ -76,7 +76,7 @@ impl NodeProcesses {
         for (index, (region, name)) in members.iter().enumerate() {
             output(
                 dir,
-                &["ca", "issue", name, "--region", region, "--days", "365", "--folder", FOLDER],
+                &["ca", "issue", name, "--region", region, "--for", "365d", "--folder", FOLDER],
             );
             let listen = &addresses[index];
             let config = NodeConfigTemplate {

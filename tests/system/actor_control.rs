@@ -9,7 +9,6 @@ use crate::support::nodes::NODE_NAMES;
 use crate::support::queries::items;
 use crate::support::queries::key;
 use crate::support::scenarios::actor_control::{RemoteActor, actors};
-use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::until;
 use serde_json::{Value, json};
 
@@ -113,32 +112,4 @@ fn frozen_peer_times_out_and_its_session_recovers() {
     assert!(listed.to_string().contains("timed out"), "{listed}");
     wait_for_sessions(&cluster, 0);
     assert!(!actors(&cluster, 0, "ap-1").is_empty());
-}
-
-#[test]
-fn nodes_of_an_older_feature_level_are_reached_without_a_session() {
-    let world = ThreeNodes::start_at_level(Some(2));
-    let actors = |arguments: &str| {
-        let mut command = watchfire(world.dir());
-        run_ok(
-            command.arg("actors").args(arguments.split(' ')).args(["--cluster", "operator.toml"]),
-        )
-    };
-    let inspect =
-        |actor: &str| serde_json::from_str::<Value>(&actors(&format!("inspect {actor}"))).unwrap();
-    actors("suspend us-1 node/edge/selector");
-    assert_eq!(inspect("us-1 node/edge/selector")["status"], "suspended");
-    let state = until("the call is counted", || {
-        Some(inspect("eu-1 node/cluster/steward")["state"].clone())
-            .filter(|it| it["control_calls"] != 0)
-    });
-    std::fs::write(
-        world.dir().join("best.toml"),
-        "[[automatic]]\nplaybook = 'best'\nseverity = 'high'",
-    )
-    .unwrap();
-    let refused =
-        run(world.dir(), &["respond", "setup", "best.toml", "--cluster", "operator.toml"]);
-    assert!(text(&refused.stderr).contains("all members are upgraded"), "{refused:?}");
-    assert_eq!((&state["sessions"], &state["remote_calls"]), (&json!([]), &json!(0)));
 }

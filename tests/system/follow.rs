@@ -64,7 +64,7 @@ pub fn writer(dir: PathBuf, stop: Arc<AtomicBool>) -> WriterTotals {
 fn start(dir: &Path) -> Child {
     let error = File::options().create(true).append(true).open(dir.join("stderr")).unwrap();
     watchfire(dir)
-        .args(["detect", "--follow", "--state", "state", "--output", "findings.ndjson"])
+        .args(["detect", "--follow", "--state", "state", "--out", "findings.ndjson"])
         .arg("conn.log")
         .stdout(Stdio::null())
         .stderr(error)

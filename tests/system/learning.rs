@@ -84,7 +84,7 @@ fn retrained_bundle_rolls_out_despite_kills() {
     assert_eq!(status(dir)["mode"], "pinned", "manual activation must pin the bundle");
     run_line(dir, "learning resume");
     try_run(dir, &["learning", "set", "--percent", "0"]).unwrap_err();
-    run_line(dir, "generate --out day --hours 6");
+    run_line(dir, "generate --out day --duration 6h");
     run_line(dir, "send day/dns.log --quiet");
 
     let mut logs = Logs::tail(dir);
@@ -139,7 +139,7 @@ fn drive_rollout(dir: &Path, version: u64) -> Vec<Child> {
         }
         assert!(since.elapsed() < TRAINING_TIMEOUT, "{}", list(dir));
         let start = 1_767_690_000 + round * 86_400;
-        run_line(dir, &format!("generate --out more --hours 1 --start {start}"));
+        run_line(dir, &format!("generate --out more --duration 1h --start {start}"));
         run_line(dir, &format!("send more/dns.log --quiet --source more{round}"));
         std::thread::sleep(Duration::from_secs(5));
     }

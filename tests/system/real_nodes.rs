@@ -50,7 +50,7 @@ target = "all"
 
 /// Checks that this host can run real nodes.
 fn require_real_nodes(dir: &Path) {
-    let output = watchfire(dir).args(["simulate", "probe", "--json"]).output().unwrap();
+    let output = watchfire(dir).args(["simulate", "probe", "--output=json"]).output().unwrap();
     assert!(output.status.success(), "{}", text(&output.stderr));
     let all: Vec<Value> = serde_json::from_slice(&output.stdout).unwrap();
     assert!(!all.is_empty(), "the probe lists no capabilities");
@@ -78,7 +78,8 @@ fn kill_and_partition_violate_no_invariant() {
     fs::create_dir(&scratch).unwrap();
     fs::write(dir.join("short.toml"), EXPERIMENT).unwrap();
     let mut run = watchfire(dir);
-    run.args(["simulate", "run", "short.toml", "--seeds", "1", "--json"]).env("TMPDIR", &scratch);
+    run.args(["simulate", "run", "short.toml", "--seeds", "1", "--output=json"])
+        .env("TMPDIR", &scratch);
     let output = run.output().unwrap();
     let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
     assert_eq!(output.status.code(), Some(0), "{result:#} {}", text(&output.stderr));

@@ -98,7 +98,7 @@ fn send_times_out_without_acknowledgement() {
     }
     let gives_up = |durability: &str, reason: &str| {
         let mut send = watchfire(dir);
-        send.args(["send", "--year", "2026", "--patience", "3", "--durability", durability])
+        send.args(["send", "--year", "2026", "--timeout", "3s", "--durability", durability])
             .args(&logs);
         let child = send.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
         assert_eq!(wait_for_exit(child).status.code(), Some(1), "{reason}");

@@ -37,7 +37,7 @@ fn append_last_line(dir: &Path) {
 fn start(dir: &Path) -> Child {
     let error = File::options().create(true).append(true).open(dir.join("stderr")).unwrap();
     watchfire(dir)
-        .args(["send", "--follow", "conn.log", "--patience", "2", "--durability", "region"])
+        .args(["send", "--follow", "conn.log", "--timeout", "2s", "--durability", "region"])
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .stderr(error)
@@ -118,7 +118,7 @@ fn log_of_a_new_day_is_followed_without_a_restart() {
         let mut follow = watchfire(dir);
         follow.args([command, "--follow", command]).stdout(Stdio::null()).stderr(Stdio::null());
         if command == "detect" {
-            follow.args(["--output", "found.ndjson"]);
+            follow.args(["--out", "found.ndjson"]);
         }
         let _child = ChildGuard(follow.spawn().unwrap());
         until("the first log is read", || is_reported(&earlier).then_some(()));

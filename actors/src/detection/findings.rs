@@ -374,10 +374,6 @@ impl FindingsActor {
         settled: &mut FinalizedBatch,
     ) -> Result<(), ports::Error> {
         let Some(batch) = settled.events.take() else { return Ok(()) };
-        if self.windows.config.requires_site && batch.site == SiteId::default() {
-            return Ok(());
-        }
-
         let FindingsState { processor, pretrained, windows, .. } = state;
         let wall = self.clock.wall();
         pretrained.process(processor, &batch, settled, wall).await?;

@@ -85,9 +85,6 @@ pub struct WindowConfig {
     pub seed: u64,
     /// Stores the models behind each alert, for `explain`.
     pub store: Option<Arc<dyn BundleStore>>,
-    /// Whether to ignore events without a site. A cluster with older members partitions events by
-    /// entity, so that no node sees a host's peers, and those members cannot read the verdicts.
-    pub requires_site: bool,
     /// The state that an earlier process saved, if changes are to be saved with the records.
     pub resumed: Option<Arc<[StateEntry]>>,
 }

@@ -24,7 +24,7 @@ def ingest(context: Context, node: Node, detect: Timing) -> Table:
     peak = node.peak_megabytes()
 
     # An export seals the journal, so the searches read only segments.
-    context.watchfire("archive export --to segments")
+    context.watchfire("archive export --out segments")
     context.watchfire("cluster wait")
     events = context.count("*")
     raw = (context.work / "logs/windows.json").stat().st_size
@@ -78,9 +78,8 @@ def search(context: Context, database: duckdb.DuckDBPyConnection) -> Table:
 
 def measure(context: Context) -> Iterator[Table]:
     hours = context.size(60, quick=1) * context.scale
-    context.watchfire(
-        f"generate --out logs --seed 8803 --format windows --hosts 400 --users 300 --hours {hours}"
-    )
+    options = f"--format windows --hosts 400 --users 300 --duration {hours}h"
+    context.watchfire(f"generate --out logs --seed 8803 {options}")
     detect = timed(lambda: context.watchfire("detect logs --no-state --quiet"))
 
     with up(context, "--regions eu") as nodes, duckdb.connect() as database:

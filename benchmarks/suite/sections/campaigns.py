@@ -42,7 +42,7 @@ def evaluate(context: Context, campaigns: list[str], seed: int) -> Json:
     rng = random.Random(seed)
     network = context.size("--hosts 60 --rate 1", quick="--hosts 20 --users 6 --rate 0.01")
     options = [schedule(campaign, rng) for campaign in campaigns]
-    context.watchfire(f"generate --out logs --seed {seed} --hours 72 {network}", *options)
+    context.watchfire(f"generate --out logs --seed {seed} --duration 72h {network}", *options)
 
     command = "evaluate logs logs --labels logs.labels.csv --year 2026 --output json"
     report: Json = json.loads(context.watchfire(command))
@@ -71,7 +71,7 @@ def summarize(reports: list[Json], method: str) -> list[str]:
 def ordinary_week(context: Context) -> Table:
     hours = context.size(168, quick=2)
     context.watchfire(
-        f"generate --out week --seed 403 --hosts 100 --users 80 --hours {hours} --rate 0.2",
+        f"generate --out week --seed 403 --hosts 100 --users 80 --duration {hours}h --rate 0.2",
         *(f"--format={name}" for name in ("zeek-tsv", "auth", "windows", "auditd")),
     )
     detection = context.detect("week", "--year=2026")

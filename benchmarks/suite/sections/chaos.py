@@ -17,7 +17,8 @@ def measure(context: Context) -> Iterator[Table]:
     header = ["Experiment", "Seeds", "Passed", "Failed", "Inconclusive", "Seeds per minute"]
     table = Table("chaos", header)
     for name, seeds in context.size(SEEDS, quick={"explore": 10}).items():
-        command = [str(context.binary), "simulate", "run", name, f"--seeds=1..{seeds}", "--json"]
+        options = [f"--seeds=1..{seeds}", "--output=json"]
+        command = [str(context.binary), "simulate", "run", name, *options]
         started = time.monotonic()
         report = json.loads(context.run(command, exit_codes=VERDICT_EXIT_CODES))
         rate = round(report["seeds"] * 60 / (time.monotonic() - started))

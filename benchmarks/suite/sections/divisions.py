@@ -65,7 +65,7 @@ def analyze(
 
         listing = "--output json --limit 100000"
         findings = json.loads(context.watchfire(f"findings list {listing}"))["threats"]
-        incidents = json.loads(context.watchfire(f"findings incidents {listing}"))
+        incidents = json.loads(context.watchfire(f"incidents list {listing}"))
 
     by_finding = {
         finding["id"]: [(finding["entity"]["name"], rule) for rule in finding["rules"]["kept"]]
@@ -112,7 +112,7 @@ def measure(context: Context) -> Iterator[Table]:
     for seed in context.size(SEEDS, quick=SEEDS[:1]):
         name = f"generated-{seed}"
         context.watchfire(
-            f"generate --out {name} --seed {seed} --hours 6 --hosts 40 --users 25 --rate 0.5",
+            f"generate --out {name} --seed {seed} --duration 6h --hosts 40 --users 25 --rate 0.5",
             *(f"--campaign={campaign}" for campaign in CAMPAIGNS),
             *(f"--format={log_format}" for log_format in FORMATS),
         )

@@ -26,8 +26,8 @@ def time_takeover(context: Context, round_trip: int) -> float:
 
 def measure(context: Context) -> Iterator[Table]:
     start = 1_767_600_000
-    context.watchfire(f"generate --out before --hosts 1000 --hours 0.1 --start {start}")
-    context.watchfire(f"generate --out after --hours 0.01 --start {start + 360}")
+    context.watchfire(f"generate --out before --hosts 1000 --duration 0.1h --start {start}")
+    context.watchfire(f"generate --out after --duration 0.01h --start {start + 360}")
 
     table = Table("failover", ["Round trip between regions", "Kills", "Median", "Maximum"])
     for round_trip in ROUND_TRIP_MILLIS:

@@ -63,7 +63,7 @@ def forecast(context: Context, histories: list[np.ndarray]) -> pd.DataFrame:
         for number, history in enumerate(histories)
     )
     rows.to_csv(context.work / "history.csv", index=False)
-    context.watchfire(f"forecast --input history.csv --horizon {HORIZON} --output forecast.csv")
+    context.watchfire(f"forecast --input history.csv --horizon {HORIZON} --out forecast.csv")
 
     output = pd.read_csv(context.work / "forecast.csv")
     output["ahead"] = output.groupby("series").cumcount()

@@ -28,15 +28,15 @@ def measure(context: Context) -> Iterator[Table]:
 
     def add(title: str, arguments: str) -> None:
         # A direct child would inherit the peak of this process.
-        detect = [str(context.binary), "detect", "--no-state", "--json", *arguments.split()]
+        detect = [str(context.binary), "detect", "--no-state", "--output=json", *arguments.split()]
         summary = json.loads(context.run(["time", "--format=%M", "--output=peak", *detect]))
         megabytes = int((context.work / "peak").read_text()) * 1024 / 1e6
         table.add(title, summary["intake"]["events"], f"{megabytes:.0f} MB")
 
     hours = context.size(32, quick=1)
-    context.watchfire(f"generate --out short --rate 1 --campaign scan --hours {hours}")
-    context.watchfire(f"generate --out long --rate 1 --campaign scan --hours {5 * hours}")
-    context.watchfire("train short --output mixed.model")
+    context.watchfire(f"generate --out short --rate 1 --campaign scan --duration {hours}h")
+    context.watchfire(f"generate --out long --rate 1 --campaign scan --duration {5 * hours}h")
+    context.watchfire("train short --out mixed.model")
     write_flows(context.work / "conn.json", context.size(1_000_000, quick=10_000))
 
     add("`detect`, mixed logs, training during the run", "short")

@@ -60,7 +60,7 @@ def cpu_seconds(context: Context, collector: str | None) -> float:
 
 
 def measure(context: Context) -> Iterator[Table]:
-    context.watchfire(f"generate --out logs --hosts 500 --hours {context.size(6, quick=0.2)}")
+    context.watchfire(f"generate --out logs --hosts 500 --duration {context.size(6, quick=0.2)}h")
     plain = []
     monitored = []
     with ThreadingHTTPServer(("127.0.0.1", 0), Collector) as server:

@@ -34,12 +34,12 @@ def generate(context: Context) -> int:
     """Writes the connection log of each office, and returns the number of events."""
     hours = context.size(8, quick=0.1)
     for office in OFFICES:
-        options = f"--seed {office + 1} --hosts 500 --hours {hours} --format zeek-tsv"
+        options = f"--seed {office + 1} --hosts 500 --duration {hours}h --format zeek-tsv"
         context.watchfire(f"generate --out generated {options}")
         log = (context.work / "generated/conn.log").read_text()
         prefix = str(network(office)).removesuffix("0.0/16")
         (context.work / f"office{office}.log").write_text(log.replace("\t10.20.", f"\t{prefix}"))
-    context.watchfire("train office0.log --output office.model")
+    context.watchfire("train office0.log --out office.model")
     return context.count("*", *(f"office{office}.log" for office in OFFICES))
 
 

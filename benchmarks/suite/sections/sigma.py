@@ -36,7 +36,8 @@ def prepare(context: Context, job: Job) -> str:
     """Writes the job's log as a plain file, which both programs read, and returns its path."""
     if job.generator_options:
         hours = context.size(job.hours, quick=1) * context.scale
-        context.watchfire(f"generate --out logs --hours {hours} --format {job.generator_options}")
+        options = f"--duration {hours}h --format {job.generator_options}"
+        context.watchfire(f"generate --out logs {options}")
         return f"logs/{job.log}"
 
     packed = context.data(f"real/{job.title}/logs/{job.log}.gz")
@@ -47,9 +48,9 @@ def prepare(context: Context, job: Job) -> str:
 def compare(context: Context, job: Job, table: Table) -> None:
     rules = context.data(f"data/sigma/rules/{job.rules}")
     log = prepare(context, job)
-    context.watchfire(f"train {log} --output {job.log}.model")
+    context.watchfire(f"train {log} --out {job.log}.model")
 
-    detect = f"detect {log} --no-state --quiet --model {job.log}.model --no-shipped-rules --rules"
+    detect = f"detect {log} --no-state --quiet --model {job.log}.model --no-built-in-rules --rules"
     rsigma = f"rsigma engine eval --cross-rule-ac {RSIGMA_OPTIONS[job.rules]} -e @{log} -r"
     times = alternate(
         context.rounds if context.scale == 1 else 1,

@@ -21,7 +21,7 @@ RESULT = r"; (?P<events>\S+) events.*\n.* (?P<rate>\S+) events/s .* (?P<micros>\
 
 def measure(context: Context) -> Iterator[Table]:
     hours = context.size(10, quick=1)
-    output = context.watchfire(f"bench --jobs --rounds {context.rounds} --hours {hours}")
+    output = context.watchfire(f"bench --jobs --rounds {context.rounds} --duration {hours}h")
 
     table = Table("speed", ["Job", "Events", "Events/s", "Events/s per core"])
     for job, title in JOBS.items():

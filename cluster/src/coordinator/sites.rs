@@ -44,7 +44,7 @@ pub struct NodeLoadView {
 /// One node's view of the sites and of the measurements that place them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SitesView {
-    /// Whether every member supports sites. Until then, events are routed by entity.
+    /// Whether the cluster has reached the level of [`Feature::Sites`].
     pub is_enabled: bool,
     pub is_detached: bool,
     /// By workload.

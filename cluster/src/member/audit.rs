@@ -6,10 +6,8 @@ pub(super) use description::describe;
 
 use super::Inner;
 use coordination::control_log::Command;
-use coordination::control_log::access::AccessControl;
 use coordination::control_log::audit::AuditEntry;
 use coordination::control_log::limits::MAX_AUDIT_ENTRY_BYTES;
-use coordination::features::Feature;
 use domain::Text;
 use std::sync::atomic::Ordering;
 
@@ -20,14 +18,6 @@ impl Inner {
         let phrase = formatting::visible(detail);
         let tenant = self.tenant.as_deref();
         tracing::info!(target: "audit", action, tenant, "audit: {who}: {phrase}: {outcome}");
-
-        // The first release cannot decode audit entries, so none is proposed while it may be a
-        // member. Users, tokens or feature negotiation prove that it is not, because it lacks them
-        // too.
-        let has_users = self.consensus.with_log(|log| *log.access() != AccessControl::default());
-        if !has_users && !self.supports(Feature::Negotiation) {
-            return true;
-        }
 
         let detail = format!("{outcome}: {detail}");
         let end = detail.floor_char_boundary(MAX_AUDIT_ENTRY_BYTES - action.len());

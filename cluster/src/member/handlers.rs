@@ -14,14 +14,13 @@ use crate::BoxFuture;
 use crate::consensus;
 use crate::control::{self, ControlRequest, ControlResponse, NO_MEMBER, UNDECODABLE};
 use crate::replication::{self, FindingPage, TriageUpdate};
-use crate::rpc::legacy;
 use crate::trace;
 use crate::transport::{BoxStream, Caller, Lane, Permission, Principal, RequestHandler, Resource};
 use coordination::control_log::audit::NumberedAuditEntry;
 use coordination::control_log::{
     Command, CommandReply, CommandRequest, ControlLog, Nodes, Rejection,
 };
-use coordination::features::{Feature, FeatureLevel};
+use coordination::features::FeatureLevel;
 use domain::mutants::{Mutant, is_live};
 use domain::{FindingId, Text};
 use std::collections::{BTreeMap, BTreeSet};
@@ -348,10 +347,7 @@ impl Inner {
             ControlRequest::Call { service, body } => {
                 ControlResponse::CallResult(self.call(&service, caller, &body).await?)
             }
-            ControlRequest::LegacyModelsCall(body) => self.call_nested(caller, &body).await?,
-            ControlRequest::LegacyActorsCall(body) => {
-                ControlResponse::Actors(self.call("actors", caller, &body).await?)
-            }
+            ControlRequest::Retired1(never) | ControlRequest::Retired2(never) => match never {},
             ControlRequest::CompareTimingProfile(theirs) => self.compare_profile(caller, &theirs),
             ControlRequest::Capabilities => ControlResponse::Capabilities(self.capabilities()),
             ControlRequest::Retention => ControlResponse::Retention(self.replication.retention()),
@@ -397,17 +393,6 @@ impl Inner {
 
     fn placement_response(&self) -> ControlResponse {
         ControlResponse::PlacementStatus(Box::new(self.placement_status()))
-    }
-
-    /// Serves a service call from an older release, which nests it in a call of the model service.
-    async fn call_nested(
-        &self,
-        caller: &Caller,
-        body: &[u8],
-    ) -> Result<ControlResponse, HandlerError> {
-        let (service, body) = legacy::unnest(body);
-        let body = self.call(service, caller, body).await?;
-        Ok(ControlResponse::Models(legacy::nest(service, &body).unwrap_or(body)))
     }
 
     /// Returns this node's timing profile and logs a warning if the caller's differs.
@@ -488,20 +473,18 @@ impl Inner {
 
         request.command = self.with_revocation(request.command);
         match self.propose(request).await? {
-            // Older nodes and command lines cannot decode this variant, so it is sent as text.
+            // Clients recognize this rejection by its text; see `RefusalKind`.
             CommandReply::Rejected(rejection @ Rejection::Unsupported(_)) => Err(rejection.into()),
             reply => Ok(reply),
         }
     }
 
-    /// Adds the time to a change of the deny list, once all members can record it. Certificates
+    /// Adds the time to a change of the deny list. Certificates
     /// from before that time then stay invalid when the bar is lifted.
     fn with_revocation(&self, command: Command) -> Command {
         let is_barred = matches!(command, Command::BarName { .. });
         match command {
-            Command::BarName { name, operator } | Command::UnbarName { name, operator }
-                if self.supports(Feature::Revocation) =>
-            {
+            Command::BarName { name, operator } | Command::UnbarName { name, operator } => {
                 Command::SetBarred { name, operator, is_barred, now: self.replication.time() }
             }
             other => other,

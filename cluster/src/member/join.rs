@@ -87,7 +87,7 @@ pub(super) async fn join_cluster(inner: &Inner) {
 }
 
 /// Warns if a peer uses another Raft timing profile, which would make elections start too early or
-/// too late. The first peer that reports its profile suffices; older releases reject the request.
+/// too late. The first peer that reports its profile suffices.
 async fn compare_profiles(inner: &Inner) {
     let ours = inner.profile.name();
     let request = ControlRequest::CompareTimingProfile(ours.to_owned());

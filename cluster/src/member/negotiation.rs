@@ -1,9 +1,7 @@
 //! Feature negotiation: refuses commands that some member could not decode, records the cluster's
 //! feature level when it rises, and keeps older nodes from joining. See [`coordination::features`].
 //!
-//! A *feature level* is a number for all that a release understands, and the cluster's is the
-//! lowest of its members. `LEGACY` is the last level from before negotiation existed. In a
-//! *survey*, a node asks every member for its level.
+//! In a *survey*, a node asks every member for its level.
 
 use super::handlers::{HandlerError, RESERVED_INCARNATION};
 use super::{COMMIT_TIMEOUT, Inner, LocalNode};
@@ -130,10 +128,8 @@ impl Inner {
     }
 
     /// Records the lowest level of a survey if it is higher than the cluster's. On the leader only.
-    /// Levels up to [`FeatureLevel::LEGACY`] are not recorded, because such nodes cannot decode the
-    /// entry.
     async fn raise_level(&self, survey: &Survey) -> Result<(), Error> {
-        let recorded = self.cluster_level().max(FeatureLevel::LEGACY);
+        let recorded = self.cluster_level();
         let Some(level) = survey.lowest().filter(|level| *level > recorded) else { return Ok(()) };
 
         // The lock keeps nodes from being admitted between the check and the entry.
@@ -163,16 +159,9 @@ impl Inner {
         }
 
         // A new leader may not have applied the recorded level yet.
-        match self.consensus.read_linearizable(COMMIT_TIMEOUT, |log| log.supports(feature)).await {
-            Ok((_, true)) => return Ok(None),
-            Ok((_, false)) => {}
-            Err(redirect @ Error::NotLeader { leader: Some(leader), .. }) => {
-                return match self.check_feature_for_leader(leader, feature).await {
-                    Some(rejection) => Ok(Some(rejection)),
-                    None => Err(redirect),
-                };
-            }
-            Err(error) => return Err(error),
+        let read = self.consensus.read_linearizable(COMMIT_TIMEOUT, |log| log.supports(feature));
+        if let (_, true) = read.await? {
+            return Ok(None);
         }
 
         let survey = self.survey().await;
@@ -181,33 +170,25 @@ impl Inner {
         }
 
         self.raise_level(&survey).await?;
-        // Levels up to `LEGACY` are never recorded, so for their features the survey suffices.
-        if feature.level() <= FeatureLevel::LEGACY || self.supports(feature) {
+        if self.supports(feature) {
             return Ok(None);
         }
         // The members changed during the survey. This error makes the caller retry.
         Err(Error::NotLeader { leader: None, address: None })
     }
 
-    /// Checks the members on this follower if the leader's release is too old to check them itself.
-    async fn check_feature_for_leader(&self, leader: u64, feature: Feature) -> Option<Rejection> {
-        let survey = self.survey().await;
-        let leader_level = survey.members.get(&leader)?.level?;
-        if leader_level <= FeatureLevel::LEGACY { survey.rejection(feature) } else { None }
-    }
-
-    /// Refuses a node whose level is below the cluster's.
+    /// Refuses a node whose level is below the cluster's, or that has skipped a release.
     pub(super) fn check_level(
         &self,
         node: &LocalNode,
         level: FeatureLevel,
     ) -> Result<(), HandlerError> {
-        let needed = self.cluster_level();
+        let needed = self.cluster_level().max(FeatureLevel::OLDEST);
         if level >= needed {
             return Ok(());
         }
         Err(HandlerError::Refused(format!(
-            "{} has feature level {level}, but the cluster already uses level {needed}. Upgrade \
+            "{} has feature level {level}, but the cluster needs level {needed}. Upgrade \
              it to the release of the other nodes",
             node.name
         )))

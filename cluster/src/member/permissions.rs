@@ -41,9 +41,8 @@ pub(super) fn required(request: &ControlRequest) -> Permission {
         | ControlRequest::LoadReport(_)
         | ControlRequest::TriageIfUnchanged { .. } => return Permission::Read,
         // The registry checks the permissions of calls to services.
-        ControlRequest::Call { .. }
-        | ControlRequest::LegacyModelsCall(_)
-        | ControlRequest::LegacyActorsCall(_) => return Permission::Read,
+        ControlRequest::Call { .. } => return Permission::Read,
+        ControlRequest::Retired1(never) | ControlRequest::Retired2(never) => match *never {},
     })
 }
 

@@ -141,12 +141,10 @@ pub(super) const fn is_open_to_tenants(request: &ControlRequest) -> bool {
         | Request::Triage { .. }
         | Request::PlacementStatus
         | Request::LeaderPlacementStatus
-        | Request::LegacyModelsCall(_)
         | Request::Barred
         | Request::Revocations
         | Request::Retention
         | Request::ListLabelledFindings(_)
-        | Request::LegacyActorsCall(_)
         | Request::Exceptions
         | Request::Access
         | Request::Audit { .. }
@@ -156,6 +154,7 @@ pub(super) const fn is_open_to_tenants(request: &ControlRequest) -> bool {
         | Request::TriageIfUnchanged { .. }
         | Request::Call { .. }
         | Request::Sites => true,
+        Request::Retired1(never) | Request::Retired2(never) => match *never {},
         Request::ReserveNodeId { .. }
         | Request::Join { .. }
         | Request::Promote(_)

@@ -42,7 +42,7 @@ pub struct FindingQuery {
     /// Whether to exclude closed findings.
     pub open: bool,
     /// Whether to exclude settled findings, which are closed. The kind of request conveys it,
-    /// because older releases could not decode another field.
+    /// because the encoding has no room for another field.
     #[serde(skip)]
     pub skips_settled: bool,
     /// A substring of the entity's text.

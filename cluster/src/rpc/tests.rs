@@ -4,7 +4,7 @@ use crate::transport::{Identity, NoopHandler, Resource, Role};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Returns each request, except for a few that fail. It has a name that older releases know.
+/// Returns each request, except for a few that fail.
 struct Echo;
 
 impl Service for Echo {
@@ -41,7 +41,7 @@ impl Service for Echo {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn registry_serves_current_and_legacy_calls() {
+async fn registry_serves_authorized_calls() {
     let (network, dir) = (TestNetwork::default(), tempfile::tempdir().unwrap());
     let spec = MemberSpec { name: "eu-1", id: Some(1), incarnation: 1, seed: "" };
     let node = network.start(spec, dir.path(), Arc::new(NoopHandler)).await;
@@ -58,9 +58,5 @@ async fn registry_serves_current_and_legacy_calls() {
     assert!(matches!(echo(b"write").await, Err(Error::Rejected(reason)) if reason.contains("ann")));
     assert!(matches!(echo(b"slow").await, Err(Error::OutcomeUnknown(cause)) if cause == "timeout"));
     assert!(echo(b"newer").await.unwrap_err().to_string().ends_with("upgrade it first"));
-
-    let request = legacy::wrap_request(Echo::NAME, b"old".to_vec()).unwrap();
-    let response = control::call(&viewer, "eu-1", &request, TIMEOUT).await.unwrap();
-    assert_eq!(legacy::unwrap_response(response).unwrap(), b"old");
     node.member.shutdown().await.unwrap();
 }

@@ -47,8 +47,6 @@ pub(super) struct TransportState {
     connector: Arc<dyn Connector>,
     delay: Option<Arc<dyn RegionDelay>>,
     authorizer: OnceLock<Box<dyn PeerAuthorizer>>,
-    /// Returns whether all peers understand a request with a trace context.
-    can_propagate: OnceLock<Box<dyn Fn() -> bool + Send + Sync>>,
 }
 
 impl TransportState {
@@ -59,10 +57,6 @@ impl TransportState {
     pub(super) fn credentials(&self) -> Arc<Credentials> {
         // Nothing panics while holding this lock.
         Arc::clone(&self.credentials.read().unwrap_or_else(PoisonError::into_inner))
-    }
-
-    fn can_propagate_traces(&self) -> bool {
-        self.can_propagate.get().is_some_and(|is_supported| is_supported())
     }
 
     pub(super) fn node(&self) -> u64 {
@@ -117,7 +111,6 @@ impl Transport {
             connector,
             delay,
             authorizer: OnceLock::new(),
-            can_propagate: OnceLock::new(),
         };
         Self::without_links(Arc::new(shared), tenant, seed)
     }
@@ -166,11 +159,6 @@ impl Transport {
         let _ = self.shared.authorizer.set(authorizer);
     }
 
-    /// Sends trace contexts whenever `is_supported` holds. Only the first call has an effect.
-    pub fn propagate_traces_if(&self, is_supported: impl Fn() -> bool + Send + Sync + 'static) {
-        let _ = self.shared.can_propagate.set(Box::new(is_supported));
-    }
-
     /// Uses these credentials for new connections; existing ones stay.
     pub fn rotate(&self, credentials: Credentials) {
         let mut current = self.shared.credentials.write().unwrap_or_else(PoisonError::into_inner);
@@ -203,8 +191,7 @@ impl Transport {
             let span = trace::child_span(
                 || info_span!(target: trace::TARGET, "rpc", otel.kind = "client", ?lane, address),
             );
-            let trace =
-                TraceContext::from_span(&span).filter(|_| self.shared.can_propagate_traces());
+            let trace = TraceContext::from_span(&span);
 
             let (reply_tx, reply_rx) = oneshot::channel();
             let exchange = async {

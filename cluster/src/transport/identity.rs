@@ -93,7 +93,7 @@ impl fmt::Display for Identity {
         }
         match &self.principal {
             Principal::Node { region, name } => write!(f, "node/{region}/{name}"),
-            // Omit the role, so that older nodes can parse the name.
+            // A name without a role stands for an administrator.
             Principal::Operator { name, role: Role::Admin } => write!(f, "operator/{name}"),
             Principal::Operator { name, role } => write!(f, "operator/{name}/{role}"),
         }

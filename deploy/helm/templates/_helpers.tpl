@@ -142,7 +142,7 @@ other containers see only the empty mount point.
 {{/* Issues a node's certificate. Takes (list $ REGION NODE). */}}
 {{- define "watchfire.issueNode" -}}
 {{- $ := first . }}
-{{- $arguments := list (last .) "--region" (index . 1).name "--days" (toString $.Values.ca.days) }}
+{{- $arguments := list (last .) "--region" (index . 1).name "--for" (printf "%vd" $.Values.ca.days) }}
 {{- include "watchfire.issue" (list $ "certificate" $arguments) }}
 {{- end }}
 
@@ -152,7 +152,7 @@ Issues an operator certificate. Takes (list $ OPERATOR ROLE).
 It cannot be renewed, so it must outlast the pod. Its key exists only in the pod's memory.
 */}}
 {{- define "watchfire.issueOperator" -}}
-{{- $arguments := list (index . 1) "--operator" "--role" (last .) "--days" "3650" }}
+{{- $arguments := list (index . 1) "--operator" "--role" (last .) "--for" "3650d" }}
 {{- include "watchfire.issue" (list (first .) "operator-certificate" $arguments) }}
 {{- end }}
 

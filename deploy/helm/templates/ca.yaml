@@ -38,7 +38,7 @@ spec:
             - serve
             - --folder=/run/watchfire/ca
             - --listen=0.0.0.0:{{ .Values.ports.renewal }}
-            - --days={{ .Values.ca.days }}
+            - --certificate-lifetime={{ .Values.ca.days }}d
             - --cluster=watchfire-cluster/operator.toml
           # Commands find watchfire-cluster/operator.toml here without --cluster.
           workingDir: /etc/watchfire

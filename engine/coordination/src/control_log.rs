@@ -90,13 +90,13 @@ pub struct ControlLog {
     audit: AuditLog,
     documents: Documents,
     /// The regions to which users and tokens are restricted. It is appended to the snapshot only if
-    /// it is not empty, so that older releases can read the others; see `encode_own`.
+    /// it is not empty; see `encode_own`.
     #[serde(skip)]
     reach: RegionScopes,
     /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     runs: Runs,
-    /// The recorded feature level; none until all members negotiate features.
+    /// None until the first leader has asked all members for theirs.
     #[serde(skip)]
     level: Option<FeatureLevel>,
     /// Appended to the snapshot like `reach`.
@@ -255,30 +255,14 @@ impl ControlLog {
         &self.runs
     }
 
-    /// Returns the feature level that every member is known to support. Older releases record no
-    /// level, so theirs is inferred from the features that the log already uses.
+    /// Returns the feature level that every member is known to support.
     pub fn level(&self) -> FeatureLevel {
-        if let Some(level) = self.level {
-            return level;
-        }
-
-        // `LEGACY` is the last level that is not recorded. `BASE`, the first, has none of this
-        // state.
-        let is_legacy = self.needs_format_4() || self.exceptions != Exceptions::default();
-        if is_legacy { FeatureLevel::LEGACY } else { FeatureLevel::BASE }
+        self.level.unwrap_or(FeatureLevel::UNRECORDED)
     }
 
     /// Returns whether every member is known to support `feature`.
     pub fn supports(&self, feature: Feature) -> bool {
         self.level() >= feature.level()
-    }
-
-    /// Returns whether the log holds state that snapshot formats 1 to 3 cannot represent.
-    fn needs_format_4(&self) -> bool {
-        self.documents != Documents::default()
-            || self.access != AccessControl::default()
-            || self.audit != AuditLog::default()
-            || self.runs != Runs::default()
     }
 
     /// Returns the number of proposers whose replies are cached for retries.

@@ -19,7 +19,7 @@ pub struct Retention {
     pub labels_days: Option<u32>,
     pub samples_days: Option<u32>,
     pub deliveries_days: Option<u32>,
-    /// This period and the next need feature level 5, so they are written only if they are set.
+    /// This period and the next are written only if they are set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub background_days: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -12,7 +12,7 @@ use std::sync::{Arc, PoisonError, RwLock};
 pub struct SourceId(pub u32);
 
 /// The site that a node's detection state belongs to: the number of its workload. The default is
-/// the only site of `detect`, and that of events which a cluster still routes by entity.
+/// the only site of `detect`.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]

@@ -13,6 +13,11 @@ use bincode::enc::write::Writer;
 use bincode::error::{DecodeError, EncodeError};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
+/// The content of a variant that is no longer used, and only keeps the later ones at their
+/// positions. It has no values, so a message with that variant fails to decode.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub enum Retired {}
+
 /// An encoding or decoding error.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {

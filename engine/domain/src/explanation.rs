@@ -93,7 +93,7 @@ pub struct Example {
 }
 
 /// The encoding is positional and has no place for the context. It is therefore written as further
-/// contributions with no share, which earlier releases can read.
+/// contributions with no share.
 impl Serialize for Example {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         // With `remote = "Self"`, `Self::serialize` is the derived code, so this does not recurse.
@@ -168,8 +168,8 @@ pub struct Incident {
     /// The reasons why findings were escalated or joined, one sentence each.
     #[serde(default)]
     pub escalations: Vec<String>,
-    /// The attackers and their victims, by role. They are sent separately, because older releases
-    /// could not decode an incident with another field.
+    /// The attackers and their victims, by role. They are sent separately, because the stored
+    /// encoding of an incident has no place for them.
     #[serde(skip)]
     pub parties: Vec<crate::Party>,
 }

@@ -42,7 +42,7 @@ pub enum TermKind {
     Country,
     Asn,
     /// The remote host from which a logon or session came. This kind and those below are
-    /// *observations*, which need feature level 5.
+    /// *observations*.
     Origin,
     /// The host that a logon or a remote session reached.
     Destination,
@@ -140,15 +140,6 @@ impl Terms {
 
     pub fn retain(&mut self, keep: impl Fn(&str) -> bool) {
         self.0.retain(|(_, _, text)| keep(text));
-    }
-
-    pub fn has_observations(&self) -> bool {
-        self.0.last().is_some_and(|(kind, ..)| kind.is_observation())
-    }
-
-    /// Removes the terms that releases up to 0.3.0 cannot decode.
-    pub fn remove_observations(&mut self) {
-        self.0.retain(|(kind, ..)| !kind.is_observation());
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (TermKind, &str)> {

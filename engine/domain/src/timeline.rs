@@ -162,7 +162,7 @@ pub struct Match {
     pub log: Text,
     pub position: Position,
     pub record: String,
-    /// It is encoded separately, because older releases could not decode another field.
+    /// It is encoded separately, because the encoding has no room for another field.
     #[serde(skip)]
     pub trace: Option<Box<Trace>>,
 }

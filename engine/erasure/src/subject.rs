@@ -13,7 +13,7 @@ const MIN_NAME_BYTES: usize = 3;
 const MAX_NAME_BYTES: usize = 160;
 /// Enough for hundreds of spellings of an account on every supported platform.
 pub const MAX_PROFILE_KEYS: usize = 4_096;
-/// The limit below feature level 5.
+/// The limit for merging two subjects that are both within it, on which stored logs rely.
 pub const LEGACY_PROFILE_KEYS: usize = 96;
 
 /// The key is public, so that an erasure list applies to a rebuilt cluster too. Whoever guesses a
@@ -88,26 +88,16 @@ impl Subject {
 
     /// Adds the keys under which detection stores the subject's state, the likeliest first.
     #[must_use]
-    pub fn with_profiles(self, keys: impl IntoIterator<Item = u64>) -> Self {
-        self.with_profiles_up_to(keys, MAX_PROFILE_KEYS)
-    }
-
-    /// Like [`Self::with_profiles`], with a lower limit.
-    #[must_use]
-    pub fn with_profiles_up_to(
-        mut self,
-        keys: impl IntoIterator<Item = u64>,
-        limit: usize,
-    ) -> Self {
+    pub fn with_profiles(mut self, keys: impl IntoIterator<Item = u64>) -> Self {
         for key in keys {
-            if self.profiles.len() < limit {
+            if self.profiles.len() < MAX_PROFILE_KEYS {
                 self.profiles.insert(key_digest(key));
             }
         }
         self
     }
 
-    /// Returns whether the subject needs feature level 5.
+    /// Returns whether the subject has more profiles than the oldest stored format holds.
     pub fn has_many_profiles(&self) -> bool {
         self.profiles.len() > LEGACY_PROFILE_KEYS
     }

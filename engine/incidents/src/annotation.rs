@@ -11,7 +11,7 @@ pub(crate) const MAX_PINS: usize = 100;
 
 const MAX_PINNED_SUMMARY_BYTES: usize = 1_024;
 
-/// A change of an incident's annotations. Requires feature level 4.
+/// A change of an incident's annotations.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Annotation {
     Tags {

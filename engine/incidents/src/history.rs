@@ -8,7 +8,6 @@ use crate::journal::Log;
 use crate::record::{AttachmentKind, Change, Comment, ResponseStep};
 use crate::{CommentId, Derivation, IncidentId, PinnedEvent};
 use coordination::clock::Stamp;
-use coordination::control_log::features::{Feature, FeatureLevel};
 use coordination::findings::TriageStatus;
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -32,33 +31,6 @@ pub enum Activity {
     },
 }
 
-impl Activity {
-    /// Returns the feature that a client needs to decode this activity.
-    const fn feature(&self) -> Feature {
-        match self {
-            Self::Comment { .. }
-            | Self::Change(
-                Change::Opened { .. }
-                | Change::Status { .. }
-                | Change::Assigned { .. }
-                | Change::Contained(_)
-                | Change::Merged { .. }
-                | Change::Unmerged { .. }
-                | Change::Moved { .. }
-                | Change::Absorbed { .. },
-            ) => Feature::Incidents,
-            Self::Change(Change::Reached(_)) => Feature::IncidentGrowth,
-            Self::Tagged(_)
-            | Self::Untagged(_)
-            | Self::Pinned { .. }
-            | Self::Change(
-                Change::Severity { .. } | Change::Withdrawn(_) | Change::Response { .. },
-            ) => Feature::Investigations,
-            Self::Change(Change::Ticket { .. }) => Feature::Tickets,
-        }
-    }
-}
-
 /// A change or a comment in an incident's history.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct HistoryItem {
@@ -71,18 +43,6 @@ pub struct HistoryItem {
 }
 
 impl HistoryItem {
-    /// Returns the item as a client of this feature level can decode it. An activity that the
-    /// client does not know becomes a comment with its description.
-    #[must_use]
-    pub fn for_level(self, level: FeatureLevel) -> Self {
-        if self.activity.feature().level() <= level {
-            return self;
-        }
-        let text = Some(self.description());
-        let activity = Activity::Comment { id: CommentId::from_hash(0), text, is_edited: false };
-        Self { activity, ..self }
-    }
-
     /// Describes the activity as a phrase that follows the author's name, without a comment's text.
     pub fn description(&self) -> String {
         match &self.activity {

@@ -103,7 +103,7 @@ impl Log {
     pub(crate) fn visible_entries(&self) -> impl Iterator<Item = Entry> {
         let mut known = Reach::default();
         let mut opened = BTreeSet::new();
-        // An incident lists its tickets, and clients of 0.3.0 could not decode those entries.
+        // An incident lists its tickets itself.
         let entries =
             self.entries.iter().filter(|entry| !matches!(entry.change, Change::Ticket { .. }));
         entries.cloned().filter_map(move |entry| {

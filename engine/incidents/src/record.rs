@@ -95,8 +95,7 @@ pub enum Change {
     Absorbed {
         other: IncidentId,
     },
-    /// The incident's severity, tactics and victims when it opened, or after it grew. Requires
-    /// feature level 4.
+    /// The incident's severity, tactics and victims when it opened, or after it grew.
     Reached(Reach),
     /// The severity that an analyst chose, and the detected one at that time. Requires level 4.
     Severity {
@@ -198,8 +197,7 @@ pub enum Record {
     },
     Entry(Box<Entry>),
     Comment(Box<Comment>),
-    /// A tag or a pinned event. Like a comment, it may hold a name that must be erased. Requires
-    /// feature level 4.
+    /// A tag or a pinned event. Like a comment, it may hold a name that must be erased.
     Attachment {
         kind: AttachmentKind,
         comment: Box<Comment>,

@@ -10,8 +10,7 @@ pub struct Settings<'a> {
     /// Attack chains in addition to the built-in ones.
     pub chains: &'a Chains,
     pub background_severity: BackgroundSeverity,
-    /// Whether to write [`Change::Reached`](crate::Change::Reached), which older nodes cannot
-    /// decode.
+    /// Whether to write [`Change::Reached`](crate::Change::Reached).
     pub records_growth: bool,
 }
 

@@ -44,10 +44,9 @@ pub struct IncidentRecord {
     pub relevance: Option<f32>,
     /// The open findings that resemble false positives.
     pub noise: Vec<FindingId>,
-    /// Sent separately, because release 0.2.0 could not decode a record with another field.
+    /// This field and the next are encoded after the record, which is positional.
     #[serde(skip)]
     pub annotations: Annotations,
-    /// Sent separately, because release 0.3.0 could not decode further annotations.
     #[serde(skip)]
     pub details: Details,
 }

@@ -4,13 +4,13 @@
 //! interval. Each thread on each node fills a [`Collector`] of its own, and these are then merged.
 //!
 //! The `extension` fields serve the commands `stats`, `sort` and `head`. They are sent separately,
-//! because older nodes rely on the encoding of the other fields.
+//! because the encoding of the other fields is fixed.
 
 pub(crate) mod extension;
 pub(crate) mod ranking;
 
 use crate::coverage::source_key;
-use crate::message_size::{MAX_EVENT_BYTES, MAX_SENT_GROUP_BYTES, group_weight};
+use crate::message_size::{MAX_EVENT_BYTES, group_weight};
 use crate::row::{StoredRow, is_undated};
 use crate::time::TimeRange;
 use crate::value::{column_value, field_value, for_each_key};
@@ -337,21 +337,5 @@ impl Collector {
         }
         groups.sort_unstable_by(by_relevance);
         groups
-    }
-
-    /// Drops the least relevant groups until the result fits into one message, for an older node.
-    pub fn shrink(&mut self, goal: &Goal) {
-        self.group_bytes = 0;
-        for grouping in 0..goal.groupings.len() {
-            // Each grouping gets an equal share of the bytes.
-            let end = self.group_bytes + MAX_SENT_GROUP_BYTES / goal.groupings.len();
-            for (values, count) in self.take_groups(goal, grouping, None) {
-                if self.group_bytes + group_weight(&values) > end {
-                    self.is_truncated = true;
-                    break;
-                }
-                self.add_group(grouping, values, count);
-            }
-        }
     }
 }

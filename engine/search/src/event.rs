@@ -88,7 +88,7 @@ impl FoundEvent {
         }
     }
 
-    /// Returns the summary, or the record if an older node has sent none.
+    /// Returns the summary, or the record if it has none.
     pub fn headline(&self) -> &str {
         if self.summary.is_empty() { &self.raw } else { &self.summary }
     }

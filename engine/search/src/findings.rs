@@ -220,10 +220,6 @@ impl Query {
         })
     }
 
-    pub fn uses_source_country(&self) -> bool {
-        self.tests.iter().any(|test| matches!(test, Test::SourceCountry(_)))
-    }
-
     pub fn matches(&self, record: &ReplicatedFinding, filing: Option<&Filing>) -> bool {
         let finding = Candidate { record, filing, values: OnceCell::new() };
         let holds_with = |inherited: &Severity| {

@@ -1,6 +1,6 @@
 //! Serializes a field in JSON, and omits it from the binary codec.
 //!
-//! The codec is positional, so nodes of release 0.2.0 could not decode a type with a new field.
+//! The codec is positional, and the requests and backtests between nodes have no place for it.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 

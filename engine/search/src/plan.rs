@@ -89,8 +89,6 @@ impl Search {
         }
         // Later pages skip the count, unless their result depends on all matches.
         goal.is_counting = cursor.is_none() || request.summary || goal.limit == 0;
-        // Mark a query that a node of an older release would refuse or misread.
-        goal.extension.is_required = query.is_extended();
 
         let filter = Filter::compile(&query)?;
         Ok(Self { query, filter, goal, now, lists_all_fields: request.all_fields })
@@ -306,15 +304,5 @@ mod tests {
     #[test]
     fn counts_beyond_the_memory_limit_are_marked() {
         assert!(count("* | top f", 80_000).approximate);
-    }
-
-    #[test]
-    fn counts_for_an_older_client_are_cut_and_marked() {
-        let mut response = count("* | count by f", 15_000);
-        assert!(!response.approximate);
-
-        response.shrink();
-        assert!(response.approximate);
-        assert!((13_000..14_000).contains(&response.table.unwrap().rows.len()));
     }
 }

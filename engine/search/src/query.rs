@@ -16,7 +16,6 @@ use crate::error::QueryError;
 use crate::row::UNPARSED;
 use crate::stats::Stats;
 use crate::value::Direction;
-use rules::LOG_HOST;
 use serde_json::Value;
 use std::fmt::Write as _;
 use steps::Step;
@@ -29,8 +28,6 @@ pub struct Query {
     pub(crate) pipeline: Pipeline,
     /// The names in terms such as `id=7`, which may be text rather than a comparison.
     pub(crate) optional_fields: Vec<String>,
-    /// Whether the filter has a term with an operator, such as `EventID=4688`, or on `log_host`.
-    has_extended_terms: bool,
     /// The part of `text` before the first bar.
     filter: String,
     /// The query in its canonical spelling.
@@ -145,20 +142,6 @@ impl Query {
         counts_records
             && has_term("status").is_some_and(|term| term.values == ["failure"])
             && has_term("failed_attempts").is_none()
-    }
-
-    /// Returns whether the query has syntax that release 0.2.0 refuses or misreads.
-    pub fn is_extended(&self) -> bool {
-        let Pipeline { order, head, stage, steps, columns } = &self.pipeline;
-        let has_new_commands = match stage {
-            None => !order.is_empty() || head.is_some() || !columns.is_empty(),
-            Some(Stage::Stats(_)) => true,
-            Some(Stage::Groups { fields, .. }) if fields.iter().any(|field| field == LOG_HOST) => {
-                true
-            }
-            Some(_) => !steps.is_empty(),
-        };
-        self.has_extended_terms || has_new_commands
     }
 
     pub const fn matches_all(&self) -> bool {
@@ -339,13 +322,6 @@ mod tests {
             let error = Query::parse(query).unwrap_err().0;
             assert!(error.contains(reason), "{query}: {error}");
         }
-    }
-
-    #[test]
-    fn older_nodes_get_no_query_that_needs_log_host() {
-        let is_extended = |query| Query::parse(query).unwrap().is_extended();
-        assert!(is_extended("* | count by host") && is_extended("log_host:web1"));
-        assert!(!is_extended("host:web1 | count by user"));
     }
 
     proptest! {

@@ -1,7 +1,6 @@
 //! A search as users request it, and its answer.
 
 use crate::event::FoundEvent;
-use crate::message_size::{MAX_SENT_GROUP_BYTES, group_weight};
 use crate::time::{TimeRange, format_time};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -100,32 +99,20 @@ pub struct SearchResponse {
     pub approximate: bool,
     pub missing: Vec<Gap>,
     /// The names of the columns in `rows`.
-    #[serde(default, with = "crate::json_only")]
+    #[serde(default)]
     pub columns: Vec<String>,
     /// The result of any other aggregation, or the row that `table` makes of each of `events`.
-    #[serde(default, with = "crate::json_only")]
+    #[serde(default)]
     pub rows: Vec<Vec<Value>>,
     /// Advice on the query, such as a field that may be misspelled.
-    #[serde(default, with = "crate::json_only")]
+    #[serde(default)]
     pub hints: Vec<String>,
     /// Whether `sort`, `dedup` or `head` has more results, which no further page returns.
-    #[serde(default, with = "crate::json_only")]
+    #[serde(default)]
     pub truncated: bool,
 }
 
 impl SearchResponse {
-    /// Drops the last counts until the response fits into one message, for an older client.
-    pub fn shrink(&mut self) {
-        let mut bytes = 0;
-        for table in self.table.iter_mut().chain(&mut self.summaries) {
-            table.rows.retain(|(values, _)| {
-                bytes += group_weight(values);
-                bytes <= MAX_SENT_GROUP_BYTES
-            });
-        }
-        self.approximate |= bytes > MAX_SENT_GROUP_BYTES;
-    }
-
     /// Adds the next page. Only the first one has the complete counts and the hints.
     pub fn append(&mut self, mut page: Self) {
         page.events.splice(0..0, self.events.drain(..));

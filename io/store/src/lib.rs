@@ -9,9 +9,7 @@
 //! This crate starts no threads, reads no clock, and leaves policy, such as which examples to
 //! store, to its callers. Start reading at [`Store`] and [`Commit`].
 //!
-//! Some values are opaque bytes with their own format versions. Release 0.1.0 writes bundle content
-//! version 3 (with entities), feature schema version 3, entity state of kind 15 (account habits),
-//! and randomized trees as a labeled model. It also reads the earlier formats.
+//! Some values, such as bundles and entity state, are opaque bytes with their own format versions.
 
 mod any_table;
 mod backend;

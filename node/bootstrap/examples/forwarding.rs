@@ -12,8 +12,10 @@ use cluster::transport::{
     Caller, Credentials, Identity, Lane, RequestHandler, Transport, TransportServer, authority,
 };
 use datapath::limits::CHUNK_BYTES;
-use datapath::protocol::message::{DataResponse, Durability, decode, encode_part, encode_response};
-use datapath::{Route, group_by_part, parts, read_events, split};
+use datapath::protocol::message::{
+    DataResponse, Durability, SiteTarget, decode, encode_parts, encode_response,
+};
+use datapath::{Portion, group_by_part, parts, read_events};
 use domain::SourceId;
 use parsers::{Decoder, DecoderOptions};
 use std::error::Error;
@@ -106,13 +108,14 @@ impl Cost {
         let before = cpu_time()?;
         let mut portions = Vec::new();
         for PositionedBatch { batch, start } in batches {
-            let owned = split(batch, *start, &[Route::To(2)]).map_err(|_| "no owner")?;
-            portions.extend(owned.into_values());
+            portions.extend(Portion::whole(batch, *start));
             self.events += batch.events.len();
         }
         let after_split = cpu_time()?;
+        let target =
+            SiteTarget { workload: 0, slice: 0, is_replay: false, priority: Default::default() };
         for message in group_by_part(portions, &parts(batches)) {
-            let body = encode_part(&"log".into(), Durability::Local, &message)?;
+            let body = encode_parts(target, Durability::Local, &[(&"log".into(), message)])?;
             self.bytes += body.len();
             sender.call(address, 0, Lane::Data, body, Duration::from_secs(5)).await?;
         }

@@ -5,7 +5,6 @@ use ::archive::{AnalysisError, Analyzer, Archive, ArchiveDeps, Member, Positione
 use cluster::BoxFuture;
 use cluster::topology::ClusterView;
 use coordination::control_log::{ControlLog, Node};
-use coordination::features::Feature;
 use datapath::DataPath;
 use datapath::protocol::message::Durability;
 use datapath::protocol::priority::Priority;
@@ -32,10 +31,6 @@ pub(super) fn open(
         let log = log.clone();
         move |id| log.read(|log| log.nodes().has_left(id)).unwrap_or(false)
     };
-    let supports_field_columns = {
-        let log = log.clone();
-        move || log.supports(Feature::FieldColumns)
-    };
     let committed_erasures = {
         let log = log.clone();
         move || -> BoxFuture<'static, Option<u64>> {
@@ -60,7 +55,6 @@ pub(super) fn open(
         name: config.name.clone(),
         members: Box::new(move || log.read(members).unwrap_or_default()),
         has_left: Box::new(has_left),
-        supports_field_columns: Box::new(supports_field_columns),
         committed_erasures: Box::new(committed_erasures),
         transport: Arc::clone(&running.transport),
         view: Arc::clone(view),

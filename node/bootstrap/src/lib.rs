@@ -332,8 +332,7 @@ struct Subsystems {
 impl Subsystems {
     fn new(budget: IngestBudget) -> Self {
         let registry = Arc::<Registry>::default();
-        // Clients take a node without this service for one of an older release, so it must answer
-        // from the node's first moment.
+        // `cluster wait` asks this service from the node's first moment.
         let progress = Arc::default();
         registry.register(&progress);
         Self { data: Arc::new(DataPath::new(budget)), rollout: Arc::default(), registry, progress }

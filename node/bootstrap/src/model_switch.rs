@@ -2,7 +2,6 @@
 
 use actors::detection::provider::ValueProvider;
 use cluster::member::ControlLogReader;
-use coordination::features::Feature;
 use coordination::model_switch::disabled_models;
 use domain::DetectorKind;
 use std::collections::BTreeSet;
@@ -16,14 +15,7 @@ pub struct DisabledModels {
 
 impl ValueProvider<BTreeSet<DetectorKind>> for DisabledModels {
     fn current(&self) -> Arc<BTreeSet<DetectorKind>> {
-        let disabled = self.view.read(|log| {
-            let mut disabled = disabled_models(log.settings().flags(), &self.region);
-            // An older member could not read their verdicts.
-            if !log.supports(Feature::PretrainedModels) {
-                disabled.extend(DetectorKind::PRETRAINED);
-            }
-            disabled
-        });
+        let disabled = self.view.read(|log| disabled_models(log.settings().flags(), &self.region));
         Arc::new(disabled.unwrap_or_default())
     }
 }

@@ -123,7 +123,6 @@ fn window_config(config: &NodeConfig, store: Arc<Bundles>) -> WindowConfig {
         budget: config.detection.incident_budget,
         seed: config.detection.seed,
         store: Some(store),
-        requires_site: true,
         resumed: None,
     }
 }

@@ -337,7 +337,7 @@ impl NodeConfig {
     }
 
     fn check_limits(&self) -> Result<(), Error> {
-        let min = FeatureLevel::BASE;
+        let min = FeatureLevel::OLDEST;
         let max = FeatureLevel::CURRENT;
         if let Some(level) = self.feature_level.filter(|level| !(min..=max).contains(level)) {
             return Err(invalid(

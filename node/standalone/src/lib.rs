@@ -478,7 +478,6 @@ fn pipeline_deps(
             budget: request.incident_budget,
             seed: request.seed,
             store: Some(bundle_store.clone()),
-            requires_site: false,
             resumed: restored.windows,
         },
         reports_generic_anomalies: request.reports_generic_anomalies,

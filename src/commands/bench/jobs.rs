@@ -175,12 +175,12 @@ fn run_job(
     let mut line = job.line.replace("INPUT", job.input);
     let sigma = job.sigma.filter(|_| args.sigma.is_some());
     if let Some(SigmaRules { dir: rules, .. }) = sigma {
-        line += &format!(" --no-shipped-rules --rules sigma/{rules}");
+        line += &format!(" --no-built-in-rules --rules sigma/{rules}");
     }
 
     if line.contains("BUNDLE") {
         for program in programs {
-            program.run(dir, &format!("train {} --output BUNDLE", job.input))?;
+            program.run(dir, &format!("train {} --out BUNDLE", job.input))?;
         }
     }
 
@@ -216,7 +216,7 @@ fn run_archive_jobs(programs: &[Program<'_>], dir: &Path, args: &Arguments) -> R
         let cwd = cluster.dir.path();
         program.run(cwd, &format!("send ../{WINDOWS_JSON} --quiet"))?;
         // An export seals the journal, so the searches read only segments.
-        program.run(cwd, "archive export --to segments")?;
+        program.run(cwd, "archive export --out segments")?;
         program.run(cwd, "cluster wait")?;
 
         let bytes = total_size(&cwd.join("segments"))?;
@@ -278,7 +278,7 @@ fn measure(contenders: &[Contender<'_>], events: u64, args: &Arguments) -> Resul
 }
 
 fn generate(program: &Program<'_>, hours: f64, seed: u64) -> Result<()> {
-    // The hours of each input are given for the default of `--hours 10`.
+    // The hours of each input are given for the default of `--duration 10h`.
     let scaled = |default_hours: f64| default_hours * hours / 10.;
     let sample = scaled(32.);
     let attack = scaled(27.);
@@ -289,12 +289,14 @@ fn generate(program: &Program<'_>, hours: f64, seed: u64) -> Result<()> {
 
     let exfiltration = format!("exfiltration:slow,intensity=0.3,start={attack}h");
     for logs in [
-        format!("sample --hours {sample} --rate 1 --campaign scan --campaign {exfiltration}"),
-        format!("windows --format windows --format evtx --hosts 100 --users 80 --hours {windows}"),
-        format!("zeek --format zeek-json --hours {zeek}"),
-        format!("web --format nginx --hours {web}"),
-        format!("mixed --hours {hours} --campaign scan --campaign beacon"),
-        format!("busy --hours {busy} --rate 60 --hosts 600"),
+        format!("sample --duration {sample}h --rate 1 --campaign scan --campaign {exfiltration}"),
+        format!(
+            "windows --format windows --format evtx --hosts 100 --users 80 --duration {windows}h"
+        ),
+        format!("zeek --format zeek-json --duration {zeek}h"),
+        format!("web --format nginx --duration {web}h"),
+        format!("mixed --duration {hours}h --campaign scan --campaign beacon"),
+        format!("busy --duration {busy}h --rate 60 --hosts 600"),
     ] {
         program.run(program.dir, &format!("generate --seed {seed} --out {logs}"))?;
     }
@@ -302,7 +304,7 @@ fn generate(program: &Program<'_>, hours: f64, seed: u64) -> Result<()> {
 
     // A small separate log, which `LocalCluster::start` sends before the timed run.
     let seed = seed.wrapping_add(2);
-    program.run(program.dir, &format!("generate --seed {seed} --out first --hours 0.05"))
+    program.run(program.dir, &format!("generate --seed {seed} --out first --duration 0.05h"))
 }
 
 /// Copies the web log, and replaces some requests with 8 KB of bytes that are not UTF-8.

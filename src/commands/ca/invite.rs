@@ -58,7 +58,7 @@ pub struct Arguments {
     #[arg(value_parser = parse_duration)]
     within: Duration,
     /// Lifetime of the node's certificate
-    #[arg(long = "certificate-lifetime", alias = "days", value_name = "DURATION")]
+    #[arg(long = "certificate-lifetime", value_name = "DURATION")]
     #[arg(default_value = "90d", value_parser = TimeUnit::DAYS.whole::<u64>(1..=3650))]
     days: u64,
     #[command(flatten)]

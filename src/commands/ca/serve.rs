@@ -32,7 +32,7 @@ pub struct Arguments {
     #[arg(long, value_name = "FILE")]
     cluster: Option<PathBuf>,
     /// Lifetime of new certificates
-    #[arg(long = "certificate-lifetime", alias = "days", value_name = "DURATION")]
+    #[arg(long = "certificate-lifetime", value_name = "DURATION")]
     #[arg(default_value = "90d", value_parser = TimeUnit::DAYS.whole::<u64>(1..=3650))]
     days: u64,
     #[command(flatten)]

@@ -79,9 +79,5 @@ fn describe(state: &SettledState) -> String {
     if !state.quorum {
         lines.push("no quorum: notifications, responses and changes wait for it".to_owned());
     }
-    if !state.partly_checked.is_empty() {
-        let names = state.partly_checked.join(", ");
-        lines.push(format!("older release, so queues and incidents were not checked: {names}"));
-    }
     lines.join("\n")
 }

@@ -26,7 +26,7 @@ struct Timeline {
 impl Outputs {
     pub fn new(arguments: &Arguments) -> Result<Self> {
         let inputs = || arguments.paths.iter().chain(&arguments.baseline);
-        let findings = OutputFile::optional(arguments.findings_file(), Kind::Findings, inputs())?;
+        let findings = OutputFile::optional(arguments.out.as_deref(), Kind::Findings, inputs())?;
         let report = OutputFile::optional(arguments.report.as_deref(), Kind::Report, inputs())?;
         let timeline =
             OutputFile::optional(arguments.timeline.as_deref(), Kind::Timeline, inputs())?;

@@ -23,7 +23,7 @@ use std::path::PathBuf;
 #[derive(clap::Args)]
 pub struct FindingForecastArgs {
     /// Forecast a cluster's findings and events instead of a table
-    #[arg(long = "findings", alias = "threats", conflicts_with_all = ["input", "backtest"])]
+    #[arg(long = "findings", conflicts_with_all = ["input", "backtest"])]
     pub threats: bool,
     /// Only this region [default: all regions together]
     #[arg(long, value_name = "NAME", requires = "threats")]
@@ -35,7 +35,7 @@ pub struct FindingForecastArgs {
     #[arg(long, value_name = "NAME", requires = "threats", conflicts_with = "region")]
     source: Option<String>,
     /// Time to forecast, up to 72h
-    #[arg(long = "duration", alias = "hours", value_name = "DURATION")]
+    #[arg(long = "duration", value_name = "DURATION")]
     #[arg(default_value = "72h", value_parser = TimeUnit::HOURS.whole::<u8>(1..=72))]
     #[arg(requires = "threats")]
     hours: u8,
@@ -54,12 +54,12 @@ pub struct FindingForecastArgs {
     #[arg(long, value_name = "TIME", requires = "threats")]
     until: Option<String>,
     /// Analyst time per new finding, such as 15m [default: measured from triaged findings]
-    #[arg(long = "time-per-finding", alias = "minutes-per-finding", value_name = "DURATION")]
+    #[arg(long = "time-per-finding", value_name = "DURATION")]
     #[arg(value_parser = TimeUnit::MINUTES.fractional())]
-    #[arg(alias = "minutes-per-threat", requires = "threats")]
+    #[arg(requires = "threats")]
     minutes_per_finding: Option<f64>,
     /// CPU time per event, such as 20us [default: measured by the node]
-    #[arg(long = "cpu-per-event", alias = "core-micros", value_name = "DURATION")]
+    #[arg(long = "cpu-per-event", value_name = "DURATION")]
     #[arg(value_parser = TimeUnit::MICROS.fractional())]
     #[arg(requires = "threats")]
     core_micros: Option<f64>,

@@ -19,7 +19,7 @@ pub struct MonthArgs {
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// Time to simulate
-    #[arg(long = "duration", alias = "days", value_name = "DURATION")]
+    #[arg(long = "duration", value_name = "DURATION")]
     #[arg(default_value = format!("{DAYS}d"))]
     #[arg(value_parser = TimeUnit::DAYS.whole::<u32>(1..=DAYS))]
     days: u32,
@@ -30,7 +30,7 @@ pub struct MonthArgs {
     #[arg(long)]
     labels: bool,
     /// Stop retraining after this long, for comparison
-    #[arg(long = "retrain-for", alias = "until", value_name = "DURATION")]
+    #[arg(long = "retrain-for", value_name = "DURATION")]
     #[arg(default_value = format!("{DAYS}d"))]
     #[arg(value_parser = TimeUnit::DAYS.whole::<u32>(0..=u32::MAX))]
     until: u32,

@@ -19,7 +19,7 @@ pub struct ExportArgs {
     #[command(flatten)]
     subject: NameArgs,
     /// New file for the data [default: standard output]
-    #[arg(long = "out", alias = "to", value_name = "FILE")]
+    #[arg(long = "out", value_name = "FILE")]
     to: Option<PathBuf>,
     #[command(flatten)]
     incomplete: IncompleteArgs,

@@ -10,7 +10,6 @@ use admin::rules::{BUILT_IN, RuleStore};
 use anyhow::{Result, bail};
 use enrichment::SharedTables;
 use indicators::IndicatorSet;
-use rules::pack::{RENAMED, current_title};
 use rules::{LoadProblem, RuleInfo, RuleSet};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -129,22 +128,16 @@ impl RuleLibrary {
     }
 
     /// Finds the rule with this exact ID or title, or else the only rule whose title contains
-    /// `query`. Titles from earlier releases count too.
+    /// `query`.
     pub fn find(&self, query: &str) -> Result<RuleInfo<'_>> {
-        let exact =
-            |title: &str| self.rules.rules().find(|rule| rule.id == query || rule.title == title);
-        if let Some(rule) = exact(current_title(query)).or_else(|| exact(query)) {
+        if let Some(rule) = self.rules.rules().find(|rule| rule.id == query || rule.title == query)
+        {
             return Ok(rule);
         }
 
         let part = query.to_lowercase();
         let has_part = |title: &str| title.to_lowercase().contains(&part);
-        let mut found: Vec<_> = self.rules.rules().filter(|rule| has_part(rule.title)).collect();
-        if found.is_empty() {
-            let renamed: Vec<_> = RENAMED.iter().filter(|(old, _)| has_part(old)).collect();
-            let was_renamed = |title: &str| renamed.iter().any(|(_, new)| *new == title);
-            found.extend(self.rules.rules().filter(|rule| was_renamed(rule.title)));
-        }
+        let found: Vec<_> = self.rules.rules().filter(|rule| has_part(rule.title)).collect();
 
         match &found[..] {
             [] => bail!("no rule has the ID or title `{query}`; see `watchfire rules list`"),

@@ -141,7 +141,7 @@ async fn poll_nodes(transport: &Arc<Transport>, nodes: &[PlannedNode]) -> Poll {
 /// trust, and whose port may be held by another program.
 async fn starting_part(node: &NodeClient) -> Option<String> {
     match node.progress().await {
-        Ok(progress) => progress?.backlog.starting.into_iter().next(),
+        Ok(progress) => progress.backlog.starting.into_iter().next(),
         Err(error) => Some(error.to_string()),
     }
 }

@@ -5,7 +5,6 @@ use crate::support::cluster::Cluster;
 use crate::support::command::{run, try_run};
 use crate::support::http::{loss_count, metrics};
 use crate::support::logs::{failure, log_cleared};
-use crate::support::nodes::Layout;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{findings, items, key, warnings};
 use crate::support::scenarios::archive::{RESUME_WRITER, SUSPEND_WRITER, complete_search};
@@ -60,36 +59,6 @@ fn hidden_fields_reach_neither_the_journal_nor_a_segment() {
     assert!(all["matched"] == 7 && !all.to_string().contains("s3cret"), "{all}");
     assert_eq!(search(dir, r#"product:vault request.token:"\*\*\*""#, &[])["matched"], 1);
     assert_eq!(search(dir, "product:unparsed \"not a log\"", &[])["matched"], 1);
-}
-
-#[test]
-fn fields_are_stored_only_after_all_nodes_are_upgraded() {
-    const PIN: &str = "feature_level = 3\n";
-    let region = Cluster::start_in(Layout::one_region(3), |nodes| {
-        nodes.edit_all_configs(|config| format!("{PIN}{config}"));
-    });
-    let upgrade = |name: &str| {
-        region.nodes.edit_config(name, |config| config.replace(PIN, ""));
-        region.nodes.restart(name);
-        region.settle_all();
-    };
-    let mut sent = 0;
-    let mut stores_fields = || {
-        sent += 1;
-        fs::write(region.dir().join(format!("{sent}.log")), guesses(sent, 1)).unwrap();
-        region.run(&format!("send {sent}.log --to eu-1"));
-        // Only a shape, which version 1 lacks, has the names of typed fields.
-        let journal = fs::read(&files(region.dir(), "eu-1", "journal")[0]).unwrap();
-        String::from_utf8_lossy(&journal).contains("src_internal")
-    };
-
-    upgrade("eu-1");
-    upgrade("eu-2");
-    assert!(!stores_fields());
-
-    upgrade("eu-3");
-    until("the journal has fields", || stores_fields().then_some(()));
-    assert_eq!(complete_search(region.dir(), "status:failure", &[])["matched"], sent);
 }
 
 #[test]

@@ -29,7 +29,7 @@ pub fn generate(dir: &Path) {
     for (index, (name, formats)) in LOGS.iter().zip(formats).enumerate() {
         let formats = formats.map(|format| format!("--format {format}")).join(" ");
         let line = format!(
-            "generate --out {name} --seed {index} --hours 1 --hosts 20 --rate 0.3 {formats}"
+            "generate --out {name} --seed {index} --duration 1h --hosts 20 --rate 0.3 {formats}"
         );
         output(dir, &line.split(' ').collect::<Vec<_>>());
     }

@@ -58,7 +58,7 @@ impl Log {
     pub fn detect(self) -> (u64, Vec<String>) {
         let temp = tempdir();
         self.write(temp.path());
-        let report = json(temp.path(), &["detect", "conn.log", "--no-state", "--json"]);
+        let report = json(temp.path(), &["detect", "conn.log", "--no-state", "--output=json"]);
         (report["findings"].as_u64().unwrap(), titles(&report["incidents"]))
     }
 }

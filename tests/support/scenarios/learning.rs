@@ -15,7 +15,7 @@ pub fn status(dir: &Path) -> Value {
 /// Manually activates a bundle that has models only for flows.
 pub fn activate_manually(dir: &Path) {
     std::fs::write(dir.join("good.log"), Conn::log(8, 0.2, false, 3_000)).unwrap();
-    run_line(dir, "train good.log --output good.model");
+    run_line(dir, "train good.log --out good.model");
     run_line(dir, "bundle register good.model");
     run_line(dir, "bundle shadow 1");
     run_line(dir, "bundle canary 1 --region eu");

@@ -14,7 +14,7 @@ fn hex(message: &impl Serialize) -> String {
     codec::encode(VERSION, message).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// The file has the same messages in the types of openraft 0.9, which releases up to 0.3.0 send.
+/// The file has the same messages in the types of openraft 0.9, whose encoding is kept.
 #[test]
 fn messages_keep_their_released_encoding() {
     let vote = Vote::new_committed(3, 1);

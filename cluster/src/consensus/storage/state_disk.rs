@@ -34,7 +34,7 @@ const PART_BYTES: usize = 48 << 20;
 /// then one more per level. Every release checks the number before it reads the log, so an older
 /// one reports the state as newer rather than as corrupt.
 const fn schema_for(level: FeatureLevel) -> u32 {
-    1 + level.0.saturating_sub(FeatureLevel::LEGACY.0)
+    1 + level.0.saturating_sub(2)
 }
 
 /// The serialized applied state.

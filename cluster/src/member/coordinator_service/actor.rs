@@ -14,7 +14,6 @@ use crate::member::{Inner, Member};
 use crate::transport;
 use coordination::control_log::{Command, ControlLog};
 use coordination::directives::RegionDirective;
-use coordination::features::Feature;
 use coordination::lease::{LeaseRenewal, LeaseTerms, ReleasedLease};
 use domain::lock;
 use std::sync::{Arc, Weak};
@@ -298,9 +297,6 @@ impl RegionCoordinator {
             coordinator.set_load(load);
             coordinator.load_report()
         };
-        if !inner.supports(Feature::Sites) {
-            return;
-        }
 
         let request = Arc::new(ControlRequest::LoadReport(Box::new(report)));
         for peer in peers(inner) {

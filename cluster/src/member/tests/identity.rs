@@ -258,9 +258,7 @@ async fn node_certificate_from_before_a_bar_stays_revoked() {
 
     let world = World::new();
     world.wall.store(YEAR_2200_MICROS, std::sync::atomic::Ordering::SeqCst);
-    let eu = world.node("eu-1", 1, 1, &[]).await;
-    let feature = coordination::features::Feature::Revocation;
-    until("the level is raised", || eu.read(|log| log.supports(feature))).await;
+    let _eu = world.node("eu-1", 1, 1, &[]).await;
 
     propose(&world, "eu-1", bar("us-1", false)).await;
     propose(&world, "eu-1", unbar("us-1", false)).await;

@@ -151,7 +151,7 @@ fn region_scope_survives_other_user_changes() {
     run(&mut log, add(TokenKind::Link, "bob", b"link", "us"));
     run(&mut log, exchange(b"link", b"browser", 2));
     assert_eq!((&*regions(&log, b"key"), &*regions(&log, b"browser")), ("eu", "us"));
-    // `PutUser`, which older nodes send, has no region scope and must preserve the existing one.
+    // `PutUser` has no region scope and must preserve the existing one.
     let (name, role) = (Text::from("bob"), Role::Admin);
     run(&mut log, Command::PutUser { name: name.clone(), role, locked: true, now: at(3) });
     let put = |regions: &[&str]| Command::PutScopedUser {
@@ -170,7 +170,7 @@ fn region_scope_survives_other_user_changes() {
     run(&mut log, Command::PutUser { name: name.clone(), role, locked: false, now: at(3) });
     assert_eq!(regions(&log, b"browser"), "eu us");
 
-    // Once no scopes remain, snapshots return to the format that older releases read.
+    // Once no scopes remain, snapshots return to the format without them.
     let bytes = log.encode().unwrap();
     assert_eq!((bytes[0], ControlLog::decode(&bytes).unwrap()), (FORMAT_WITH_SCOPES, log.clone()));
     run(&mut log, put(&[]));
@@ -226,9 +226,8 @@ fn default_filter_survives_a_snapshot() {
 }
 
 #[test]
-fn default_filter_needs_a_user_and_nodes_that_know_it() {
+fn default_filter_needs_a_user() {
     let command = set_filter("nobody", "tag:phishing");
-    assert_eq!(command.feature().level(), FeatureLevel(5));
     assert!(run(&mut with_bob(), command).rejection().is_some());
 }
 

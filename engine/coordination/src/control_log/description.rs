@@ -2,16 +2,13 @@
 
 mod audit_text;
 
-use super::features::Feature::{self, Access, Base, Exceptions, Sites, Tenants};
-use super::features::{
-    document_feature, exception_feature, flag_feature, role_feature, token_feature,
-};
+use super::features::Feature;
 use super::settings::{
     AUTO_FLAG_PREFIX, CHANNEL_FLAG_PREFIX, LEARNING_FLAG_PREFIX, OVERFLOW_FLAG_PREFIX,
     REGION_FLAG_PREFIX, is_key_flag,
 };
 use super::tenants::is_cluster_flag;
-use super::{Command, RESPONSES_STOPPED_FLAG, RETENTION_FLAG};
+use super::{Command, RESPONSES_STOPPED_FLAG, RETENTION_FLAG, SOURCE_URLS_DOCUMENT};
 use crate::model_switch::ModelScope;
 use crate::roles::Resource::{
     self, Approvals, Bundles, Flags, Keys, Members, People, Playbooks, Regions, Threats,
@@ -20,7 +17,6 @@ use crate::roles::Resource::{
 /// The properties of a command. The methods of [`Command`] with the same names explain them.
 struct Description {
     name: &'static str,
-    feature: Feature,
     resource: Resource,
     is_cluster_wide: bool,
     is_watched: bool,
@@ -33,26 +29,28 @@ impl Description {
 }
 
 /// Describes a command that changes the cluster itself.
-const fn cluster(name: &'static str, feature: Feature, resource: Resource) -> Description {
-    Description { name, feature, resource, is_cluster_wide: true, is_watched: false }
+const fn cluster(name: &'static str, resource: Resource) -> Description {
+    Description { name, resource, is_cluster_wide: true, is_watched: false }
 }
 
 /// Describes a command that any tenant may apply to its own log.
-const fn tenant(name: &'static str, feature: Feature, resource: Resource) -> Description {
-    Description { name, feature, resource, is_cluster_wide: false, is_watched: false }
+const fn tenant(name: &'static str, resource: Resource) -> Description {
+    Description { name, resource, is_cluster_wide: false, is_watched: false }
 }
 
 impl Command {
-    /// Returns the name under which the command was first released. Scripts filter audit entries
+    /// Returns the name of the command. Scripts filter audit entries
     /// and spans on it, so it stays the same when a variant is renamed.
     pub fn name(&self) -> &'static str {
         self.describe().name
     }
 
-    /// Returns the newest feature that a node needs to decode and apply this command.
+    /// Returns the feature that a node needs to decode and apply this command.
     pub fn feature(&self) -> Feature {
-        let own = self.describe().feature;
-        self.nested().map_or(own, |nested| own.or_newer(nested.feature()))
+        match self {
+            Self::PutDocument { name, .. } if name == SOURCE_URLS_DOCUMENT => Feature::SourceUrls,
+            _ => self.nested().map_or(Feature::Base, |nested| nested.feature()),
+        }
     }
 
     /// Returns the resource to which an operator needs write access to propose this command.
@@ -97,84 +95,72 @@ impl Command {
     /// The resource `Keys` also stands for state that the nodes manage themselves.
     fn describe(&self) -> Description {
         match self {
-            Self::AddRegion { .. } => cluster("AddRegion", Base, Regions).watched(),
-            Self::RemoveRegion { .. } => cluster("RemoveRegion", Base, Regions).watched(),
-            Self::JoinNode { .. } => cluster("JoinNode", Base, Members).watched(),
-            Self::AdmitNode { .. } => cluster("AdmitNode", Base, Members).watched(),
-            Self::RemoveNode { .. } => cluster("LeaveNode", Base, Members).watched(),
-            Self::DefineWorkload { .. } => cluster("DefineWorkload", Base, Regions).watched(),
-            Self::PlaceWorkload { .. } => cluster("PlaceWorkload", Base, Regions).watched(),
-            Self::AssignWorkload { .. } => cluster("AssignWorkload", Base, Regions).watched(),
-            Self::RemoveWorkload { .. } => cluster("RemoveWorkload", Base, Regions).watched(),
-            Self::RegisterBundle { .. } => tenant("RegisterBundle", Base, Bundles).watched(),
-            Self::ShadowBundle { .. } => tenant("ShadowBundle", Base, Bundles).watched(),
-            Self::MarkBundleReady { .. } => tenant("ReadyBundle", Base, Bundles).watched(),
-            Self::CanaryBundle { .. } => tenant("CanaryBundle", Base, Bundles).watched(),
-            Self::ActivateBundle { .. } => tenant("ActivateBundle", Base, Bundles).watched(),
-            Self::RollbackBundle { .. } => tenant("RollbackBundle", Base, Bundles).watched(),
-            Self::RetireBundle { .. } => tenant("RetireBundle", Base, Bundles).watched(),
-            Self::PublishPlaybook { .. } => tenant("PublishPlaybook", Base, Playbooks).watched(),
-            Self::ActivatePlaybook { .. } => tenant("ActivatePlaybook", Base, Playbooks).watched(),
-            Self::WithdrawPlaybook { .. } => tenant("WithdrawPlaybook", Base, Playbooks).watched(),
-            Self::SetFlag { name, value } => describe_flag(name, value.as_deref()),
-            Self::WrapKey { .. } => cluster("WrapKey", Base, Keys),
-            Self::DropKey { .. } => cluster("DropKey", Base, Keys),
-            Self::RequestApproval { .. } => tenant("RequestApproval", Base, Approvals),
-            Self::DecideApproval { .. } => tenant("Decide", Base, Approvals),
-            Self::ExpireApproval { .. } => tenant("ExpireApproval", Base, Approvals),
-            Self::RehomeWorkload { .. } => cluster("RehomeWorkload", Base, Regions).watched(),
-            Self::BarName { .. } => cluster("Bar", Base, Members).watched(),
-            Self::UnbarName { .. } => cluster("Unbar", Base, Members).watched(),
-            Self::RaiseGcFloor { .. } => tenant("RaiseFloor", Base, Keys).watched(),
-            Self::AddException(exception) => {
-                tenant("AddException", exception_feature(exception), Threats)
-            }
-            Self::RemoveException(_) => tenant("RemoveException", Exceptions, Threats),
-            Self::PutUser { role, .. } => tenant("PutPerson", role_feature(*role), People),
-            Self::RemoveUser(_) => tenant("RemovePerson", Access, People),
-            Self::SetPassword { .. } => tenant("SetPassword", Access, People),
-            Self::AddToken { pass, .. } => tenant("AddPass", token_feature(pass), People),
-            Self::RevokeToken(_) => tenant("EndPass", Access, People),
-            Self::RedeemSignInLink { .. } => tenant("UseLink", Access, People),
-            Self::AppendAuditEntry(_) => tenant("Note", Access, People),
-            Self::PutDocument { name, hash, .. } => {
-                tenant("PutDocument", document_feature(name, hash.as_ref()), Playbooks).watched()
-            }
-            Self::PutScopedUser { role, .. } => tenant("PutPersonIn", role_feature(*role), People),
-            Self::AddScopedToken { pass, .. } => tenant("AddPassIn", token_feature(pass), People),
+            Self::AddRegion { .. } => cluster("AddRegion", Regions).watched(),
+            Self::RemoveRegion { .. } => cluster("RemoveRegion", Regions).watched(),
+            Self::JoinNode { .. } => cluster("JoinNode", Members).watched(),
+            Self::AdmitNode { .. } => cluster("AdmitNode", Members).watched(),
+            Self::RemoveNode { .. } => cluster("LeaveNode", Members).watched(),
+            Self::DefineWorkload { .. } => cluster("DefineWorkload", Regions).watched(),
+            Self::PlaceWorkload { .. } => cluster("PlaceWorkload", Regions).watched(),
+            Self::AssignWorkload { .. } => cluster("AssignWorkload", Regions).watched(),
+            Self::RemoveWorkload { .. } => cluster("RemoveWorkload", Regions).watched(),
+            Self::RegisterBundle { .. } => tenant("RegisterBundle", Bundles).watched(),
+            Self::ShadowBundle { .. } => tenant("ShadowBundle", Bundles).watched(),
+            Self::MarkBundleReady { .. } => tenant("ReadyBundle", Bundles).watched(),
+            Self::CanaryBundle { .. } => tenant("CanaryBundle", Bundles).watched(),
+            Self::ActivateBundle { .. } => tenant("ActivateBundle", Bundles).watched(),
+            Self::RollbackBundle { .. } => tenant("RollbackBundle", Bundles).watched(),
+            Self::RetireBundle { .. } => tenant("RetireBundle", Bundles).watched(),
+            Self::PublishPlaybook { .. } => tenant("PublishPlaybook", Playbooks).watched(),
+            Self::ActivatePlaybook { .. } => tenant("ActivatePlaybook", Playbooks).watched(),
+            Self::WithdrawPlaybook { .. } => tenant("WithdrawPlaybook", Playbooks).watched(),
+            Self::SetFlag { name, .. } => describe_flag(name),
+            Self::WrapKey { .. } => cluster("WrapKey", Keys),
+            Self::DropKey { .. } => cluster("DropKey", Keys),
+            Self::RequestApproval { .. } => tenant("RequestApproval", Approvals),
+            Self::DecideApproval { .. } => tenant("Decide", Approvals),
+            Self::ExpireApproval { .. } => tenant("ExpireApproval", Approvals),
+            Self::RehomeWorkload { .. } => cluster("RehomeWorkload", Regions).watched(),
+            Self::BarName { .. } => cluster("Bar", Members).watched(),
+            Self::UnbarName { .. } => cluster("Unbar", Members).watched(),
+            Self::RaiseGcFloor { .. } => tenant("RaiseFloor", Keys).watched(),
+            Self::AddException(_) => tenant("AddException", Threats),
+            Self::RemoveException(_) => tenant("RemoveException", Threats),
+            Self::PutUser { .. } => tenant("PutPerson", People),
+            Self::RemoveUser(_) => tenant("RemovePerson", People),
+            Self::SetPassword { .. } => tenant("SetPassword", People),
+            Self::AddToken { .. } => tenant("AddPass", People),
+            Self::RevokeToken(_) => tenant("EndPass", People),
+            Self::RedeemSignInLink { .. } => tenant("UseLink", People),
+            Self::AppendAuditEntry(_) => tenant("Note", People),
+            Self::PutDocument { .. } => tenant("PutDocument", Playbooks).watched(),
+            Self::PutScopedUser { .. } => tenant("PutPersonIn", People),
+            Self::AddScopedToken { .. } => tenant("AddPassIn", People),
             // A run's state determines its external effects, so only nodes should write it.
-            Self::PutRun { .. } => tenant("PutRun", Feature::Runs, Keys),
-            Self::RaiseFeatureLevel(_) => {
-                cluster("RaiseLevel", Feature::Negotiation, Keys).watched()
-            }
+            Self::PutRun { .. } => tenant("PutRun", Keys),
+            Self::RaiseFeatureLevel(_) => cluster("RaiseLevel", Keys).watched(),
             // Sites decide where raw events may go, which the right to drain a region does not
             // cover.
-            Self::AddSite { .. } => cluster("AddSite", Sites, Members).watched(),
-            Self::UpdateSite { .. } => cluster("UpdateSite", Sites, Members).watched(),
-            Self::RemoveSite { .. } => cluster("RemoveSite", Sites, Members).watched(),
-            Self::BindApiKey { .. } => tenant("BindKey", Sites, People).watched(),
-            Self::ChangePrivacy(change) if change.has_many_profiles() => {
-                tenant("Privacy", Feature::ManyProfileKeys, People).watched()
-            }
-            Self::ChangePrivacy(_) => tenant("Privacy", Feature::Privacy, People).watched(),
-            Self::PutTenant { .. } => cluster("PutTenant", Tenants, People).watched(),
-            Self::RemoveTenant { .. } => cluster("RemoveTenant", Tenants, People).watched(),
+            Self::AddSite { .. } => cluster("AddSite", Members).watched(),
+            Self::UpdateSite { .. } => cluster("UpdateSite", Members).watched(),
+            Self::RemoveSite { .. } => cluster("RemoveSite", Members).watched(),
+            Self::BindApiKey { .. } => tenant("BindKey", People).watched(),
+            Self::ChangePrivacy(_) => tenant("Privacy", People).watched(),
+            Self::PutTenant { .. } => cluster("PutTenant", People).watched(),
+            Self::RemoveTenant { .. } => cluster("RemoveTenant", People).watched(),
             // The nested command is not decoded here, because deep nesting would exhaust the stack.
-            Self::InTenant { .. } => cluster("InTenant", Tenants, People),
-            Self::SetBarred { .. } => cluster("Revoke", Feature::Revocation, Members).watched(),
-            Self::ReplaceToken { .. } => tenant("ReplacePass", Feature::TokenExchange, People),
-            Self::SetDefaultFilter { .. } => {
-                tenant("SetDefaultFilter", Feature::DefaultFilters, People)
-            }
-            Self::ChangeSecondFactor(_) => tenant("SecondFactor", Feature::SecondFactors, People),
+            Self::InTenant { .. } => cluster("InTenant", People),
+            Self::SetBarred { .. } => cluster("Revoke", Members).watched(),
+            Self::ReplaceToken { .. } => tenant("ReplacePass", People),
+            Self::SetDefaultFilter { .. } => tenant("SetDefaultFilter", People),
+            Self::ChangeSecondFactor(_) => tenant("SecondFactor", People),
         }
     }
 }
 
-fn describe_flag(name: &str, value: Option<&str>) -> Description {
+fn describe_flag(name: &str) -> Description {
     Description {
         name: "SetFlag",
-        feature: flag_feature(name, value),
         resource: flag_resource(name),
         is_cluster_wide: is_cluster_flag(name),
         is_watched: false,
@@ -201,6 +187,7 @@ pub fn flag_resource(name: &str) -> Resource {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::features::FeatureLevel;
 
     /// The names of the commands, in the order of their encoding.
     const RELEASED_NAMES: &str = "\
@@ -231,12 +218,12 @@ mod tests {
         assert_eq!(names.join(" "), RELEASED_NAMES);
     }
 
-    /// `InTenant` is the last command that a node of level 3 can decode.
+    /// The change of a second factor is the last command that the previous release can decode.
     #[test]
     fn later_commands_need_a_later_level() {
         let commands = (0..).map_while(command_at);
-        for command in commands.skip_while(|command| command.name() != "InTenant").skip(1) {
-            assert!(command.feature().level() > Feature::Tenants.level(), "{}", command.name());
+        for command in commands.skip_while(|command| command.name() != "SecondFactor").skip(1) {
+            assert!(command.feature().level() > FeatureLevel::OLDEST, "{}", command.name());
         }
     }
 }

@@ -111,7 +111,7 @@ pub const MAX_REPLIES_PER_CLIENT: usize = 128;
 /// Enough for all analysts and operators of a large company.
 pub const MAX_USERS: usize = 2_048;
 
-/// The limit while a member runs release 0.1.0, because all members must refuse the same commands.
+/// The limit below feature level 3, which decides how a stored log is replayed.
 pub const LEGACY_MAX_USERS: usize = 256;
 
 /// Maximum size of a user's default filter: a search with a dozen terms.

@@ -25,11 +25,7 @@ pub enum PrivacyChange {
     Unpseudonymize(Role),
 }
 
-impl PrivacyChange {
-    pub(super) fn has_many_profiles(&self) -> bool {
-        matches!(self, Self::Erase(erasure) if erasure.subject.has_many_profiles())
-    }
-}
+impl PrivacyChange {}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Privacy {
@@ -131,7 +127,7 @@ impl Privacy {
                 // The known profiles come first, so the limit never narrows the earlier erasure.
                 let added = erasure.subject.profiles.difference(&known.subject.profiles);
                 let all = known.subject.profiles.iter().chain(added);
-                // Commands that older nodes accept must have the same effect as there.
+                // Stored commands must keep their effect when they are replayed.
                 let is_large =
                     erasure.subject.has_many_profiles() || known.subject.has_many_profiles();
                 let limit = if is_large { MAX_PROFILE_KEYS } else { LEGACY_PROFILE_KEYS };

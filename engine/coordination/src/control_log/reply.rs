@@ -168,8 +168,8 @@ pub enum Rejection {
     Exception(domain::exception::Error),
     #[error("the sign-in link has expired or was already used; request a new one")]
     LinkUsed,
-    /// Some members lack a feature that the command needs, so it was never proposed. Older nodes
-    /// cannot decode this variant: it is neither stored nor sent.
+    /// Some members lack a feature that the command needs, so it was never proposed. This
+    /// variant is neither stored nor sent.
     #[error("{0}")]
     Unsupported(Text),
     #[error("{0}")]

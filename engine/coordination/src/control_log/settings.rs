@@ -23,8 +23,6 @@ pub const BACKGROUND_QUIET_FLAG: &str = "background-quiet";
 pub const RETENTION_FLAG: &str = "policy.retention";
 /// The flag that lists the senders whose records are analyzed first.
 pub const HIGH_PRIORITY_FLAG: &str = "high-priority";
-/// The flag that turns on federated training.
-pub(super) const FEDERATED_FLAG: &str = "learning.federated";
 /// The prefix of the flags that hold the regions' directives. It leaves 57 bytes of a flag name for
 /// the region; the control log rejects longer ones.
 pub const REGION_FLAG_PREFIX: &str = "region:";

@@ -10,8 +10,8 @@ use super::clients::ReplyCache;
 use super::second_factors::SecondFactors;
 use super::tenants::{Tenant, TenantSettings};
 use super::{
-    Approvals, Bundles, ClusterSettings, ControlLog, Exceptions, Nodes, Playbooks, Preferences,
-    Privacy, RegionScopes, Revocations, Runs, Sites, Tenants, Workloads,
+    Approvals, Bundles, ClusterSettings, ControlLog, Nodes, Playbooks, Preferences, Privacy,
+    RegionScopes, Revocations, Runs, Sites, Tenants, Workloads,
 };
 use domain::Text;
 use domain::codec;
@@ -63,7 +63,7 @@ pub enum Error {
 }
 
 impl ControlLog {
-    /// Encodes a snapshot that older releases can read if possible. The limits ensure that it fits.
+    /// Encodes a snapshot. The limits ensure that it fits.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
         // Mutants are deliberate bugs for testing the simulations, and are off in production.
         if is_live(Mutant::SnapshotForgetsReplies) {
@@ -104,7 +104,8 @@ impl ControlLog {
         Ok(snapshot)
     }
 
-    /// Encodes the log without its tenants, in the oldest writable format that can hold it.
+    /// Encodes the log without its tenants, in the oldest writable format that can hold it. The
+    /// previous release does the same, and its [digest](Self::digest) must be equal.
     fn encode_own(&self) -> Result<Vec<u8>, Error> {
         Ok(if self.second_factors != SecondFactors::default() {
             let parts = (self, &self.reach, &self.runs, self.level, &self.sites, &self.privacy);
@@ -234,23 +235,7 @@ impl ControlLog {
     }
 
     /// Returns the BLAKE3 hash of the state, which is equal on nodes that applied the same entries.
-    /// It hashes the oldest format that can represent the state, so different releases agree until
-    /// a newer feature is used.
     pub fn digest(&self) -> Result<[u8; 32], Error> {
-        let is_new =
-            self.level.is_some() || self.needs_format_4() || self.tenants != Tenants::default();
-        let legacy = (
-            (self.applied, self.epoch, &self.nodes, &self.workloads, &self.bundles),
-            (&self.playbooks, &self.settings, &self.approvals, &self.clients, &self.barred),
-        );
-
-        let bytes = if is_new {
-            self.encode_snapshot()?
-        } else if self.exceptions != Exceptions::default() {
-            codec::encode(3, &(legacy, &self.exceptions))?
-        } else {
-            codec::encode(2, &legacy)?
-        };
-        Ok(*blake3::hash(&bytes).as_bytes())
+        Ok(*blake3::hash(&self.encode_snapshot()?).as_bytes())
     }
 }

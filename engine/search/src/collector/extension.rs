@@ -1,4 +1,4 @@
-//! The part of a scan that nodes of release 0.2.0 lack: `stats`, `sort`, `head` and hints.
+//! The part of a scan that computes `stats`, `sort`, `head` and hints.
 //!
 //! The encodings of [`Goal`] and [`Collector`](crate::Collector) are fixed, so these types travel
 //! beside them.
@@ -22,8 +22,8 @@ use serde_json::Value;
 pub struct GoalExtension {
     pub(crate) stats: Option<Stats>,
     pub(crate) ranking: Option<Ranking>,
-    /// Whether an older node would refuse or misread the query.
-    pub is_required: bool,
+    /// Unused. It keeps the encoding that the previous release decodes.
+    reserved: bool,
 }
 
 impl GoalExtension {

@@ -45,7 +45,6 @@ impl Parser<'_> {
         // comparison, so its errors are reported. Any other invalid one is read again as text.
         let is_url = start[..start.len() - self.rest.len()].contains("://");
         if operator == "=~" || (is_built_in(name) && !is_url && !is_spaced) {
-            self.has_extended_terms = true;
             return comparison.map(Some);
         }
         let Ok(comparison) = comparison else {
@@ -55,7 +54,6 @@ impl Parser<'_> {
         };
 
         // `COMMAND=/usr/bin` may also be a part of a URL or a message.
-        self.has_extended_terms = true;
         self.optional_fields.push(name.to_owned());
         let text = &start[..start.len() - self.rest.len()];
         let contains_text = self.text(text.to_owned())?;

@@ -12,7 +12,7 @@
 use super::fields::{ENDPOINTS, HOST, check_field, expand_shorthand, is_built_in, is_field_name};
 use super::{Column, Condition, Query, QueryError, Term, canonical};
 use domain::boolean::{Connective, Grammar, Scope};
-use rules::{LOG_HOST, RAW_RECORD};
+use rules::RAW_RECORD;
 use serde_json::Value;
 use std::net::IpAddr;
 
@@ -47,8 +47,8 @@ pub(super) fn parse(written: &str) -> Result<Query> {
         return invalid("a closing parenthesis has no opening one");
     }
 
-    let Parser { terms, optional_fields, has_extended_terms, .. } = parser;
-    Ok(Query { terms, condition, pipeline, optional_fields, has_extended_terms, filter, text })
+    let Parser { terms, optional_fields, .. } = parser;
+    Ok(Query { terms, condition, pipeline, optional_fields, filter, text })
 }
 
 fn check_length(text: &str) -> Result<()> {
@@ -82,8 +82,6 @@ pub(super) struct Parser<'a> {
     pub terms: Vec<Term>,
     /// The names in terms such as `id=7`, which match as text if an event lacks the field.
     pub optional_fields: Vec<String>,
-    /// Whether any term has an operator such as `=`, or names `log_host`.
-    pub has_extended_terms: bool,
     pub regex_count: usize,
     /// Inside `where`: the columns that take the place of fields, and the one that each term tests.
     pub columns: Vec<Column>,
@@ -298,7 +296,6 @@ impl<'a> Parser<'a> {
 
     /// Requires all `tests` of any field that `name` stands for.
     pub fn fields(&mut self, name: &str, tests: &[(&'static str, Value)]) -> Result<Condition> {
-        self.has_extended_terms |= name == LOG_HOST;
         self.any_field(expand_shorthand(name).unwrap_or(&[name]), tests)
     }
 

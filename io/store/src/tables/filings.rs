@@ -6,8 +6,7 @@ use redb::{ReadableTable, TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("filings");
 pub const VERSION: u8 = 3;
-/// The version without observations. A filing that has none keeps it, so that release 0.3.0 can
-/// read all that was written before a cluster's upgrade is complete.
+/// The version without observations, which has the same encoding and is only read.
 const PLAIN_VERSION: u8 = 2;
 /// The version without search terms, which is only read.
 const LEGACY_VERSION: u8 = 1;
@@ -30,8 +29,7 @@ pub(crate) fn write(txn: &WriteTransaction, filings: &Filings) -> Result<()> {
         let stored = table.get(id)?.map(|stored| decode(*id, stored.value())).transpose()?;
         let mut merged = stored.unwrap_or_default();
         if merged.join(filing) {
-            let version = if merged.terms.has_observations() { VERSION } else { PLAIN_VERSION };
-            table.insert(id, record::seal(version, &id.to_le_bytes(), &merged)?.as_slice())?;
+            table.insert(id, record::seal(VERSION, &id.to_le_bytes(), &merged)?.as_slice())?;
         }
     }
     Ok(())

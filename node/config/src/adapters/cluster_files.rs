@@ -50,15 +50,15 @@ pub(super) fn content_error(path: &Path, reason: impl ToString) -> Error {
 pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
     let mut config = NodeConfig::parse(&read(path)?).map_err(|e| content_error(path, e))?;
     let dir = path.parent().unwrap_or(Path::new("."));
-    for path in configured_paths(&mut config, dir) {
+    for path in configured_paths(&mut config) {
         *path = dir.join(&path);
     }
     resolve(&mut config.tls, dir);
     Ok(config)
 }
 
-/// Collects the paths outside `[tls]` that are relative to the configuration's directory, `dir`.
-fn configured_paths<'a>(config: &'a mut NodeConfig, dir: &Path) -> Vec<&'a mut PathBuf> {
+/// Collects the paths outside `[tls]` that are relative to the configuration's directory.
+fn configured_paths(config: &mut NodeConfig) -> Vec<&mut PathBuf> {
     let NodeConfig {
         data,
         detection,
@@ -82,11 +82,7 @@ fn configured_paths<'a>(config: &'a mut NodeConfig, dir: &Path) -> Vec<&'a mut P
     paths.extend(api.openid.iter_mut().flat_map(|openid| &mut openid.client_secret));
     paths.extend([&mut detection.output, &mut api.certificate, &mut api.key].into_iter().flatten());
     paths.extend(kafka.iter_mut().flat_map(|topic| topic.paths_mut()));
-
-    // Release 0.1.0 resolved the files of a NATS stream against the working directory. A path that
-    // exists only there is left as it is, so that such configurations keep working.
-    let is_beside_config = |path: &&mut PathBuf| dir.join(&**path).exists() || !path.exists();
-    paths.extend(nats.iter_mut().flat_map(|stream| stream.paths_mut()).filter(is_beside_config));
+    paths.extend(nats.iter_mut().flat_map(|stream| stream.paths_mut()));
 
     for syslog in syslog {
         let files = [&mut syslog.certificate, &mut syslog.key, &mut syslog.clients];

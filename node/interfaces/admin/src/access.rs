@@ -144,12 +144,9 @@ impl ClusterClient {
     }
 
     pub async fn region_scopes(&self) -> Result<RegionScopes, Error> {
-        match self.call_leader(&ControlRequest::RegionScopes).await {
-            Ok(ControlResponse::RegionScopes(scopes)) => Ok(*scopes),
-            Ok(other) => unexpected(&other),
-            // An older release does not know this request, and has no region scopes.
-            Err(Error::Declined(_)) => Ok(RegionScopes::default()),
-            Err(error) => Err(error),
+        match self.call_leader(&ControlRequest::RegionScopes).await? {
+            ControlResponse::RegionScopes(scopes) => Ok(*scopes),
+            other => unexpected(&other),
         }
     }
 

@@ -9,8 +9,7 @@ use actor_admin::message::{
     ActorAdminRequest, ActorAdminResponse, ActorCommand, NodeActors, NodeRequest, QueryTarget,
 };
 use actor_admin::{ActorAdmin, fetch_actors};
-use cluster::{control, rpc};
-use coordination::features::Feature;
+use cluster::rpc;
 use serde_json::Value;
 use std::time::Duration;
 
@@ -40,13 +39,6 @@ impl ClusterClient {
         self.first_reachable().await
     }
 
-    /// Returns whether the release of the node at `address` understands `Forward` requests.
-    async fn can_forward(&self, address: &str) -> Result<bool, Error> {
-        // The node ID 0 accepts whichever node responds there.
-        let found = control::capabilities(&self.transport, address, 0, REQUEST_TIMEOUT).await?;
-        Ok(found.level >= Feature::RemoteActors.level())
-    }
-
     /// Has the named node execute a request. `user` is the name of the user of this node's API.
     async fn forward(
         &self,
@@ -54,23 +46,10 @@ impl ClusterClient {
         user: Option<&str>,
         request: NodeRequest,
     ) -> Result<ActorAdminResponse, Error> {
-        let ReachableNode { address: relay, status } = self.relay_for(node).await?;
-        let target = member(&status, node)?.address.clone();
-        // If the relay's release cannot forward requests, the target is contacted directly.
-        let address = if self.can_forward(&relay).await? { relay } else { target };
-
-        // Without `Forward`, a release accepts only plain commands, and does not know `Kill`.
-        let request = match request {
-            request if self.can_forward(&address).await? => {
-                let node = node.to_owned();
-                let user = user.map(str::to_owned);
-                ActorAdminRequest::Forward { node, user, request }
-            }
-            NodeRequest::Command { path, command } if command != ActorCommand::Kill => {
-                ActorAdminRequest::Command { path, act: command }
-            }
-            _ => return Err(Error::Declined(format!("{node} must be upgraded first"))),
-        };
+        let ReachableNode { address, status } = self.relay_for(node).await?;
+        member(&status, node)?;
+        let user = user.map(str::to_owned);
+        let request = ActorAdminRequest::Forward { node: node.to_owned(), user, request };
 
         match rpc::call::<ActorAdmin>(&self.transport, &address, &request, CHANGE_TIMEOUT).await {
             // A command whose response is lost or late may have been carried out.

@@ -22,7 +22,7 @@ use host::clock::wall;
 use incident_service::local::{LocalTriage, update_findings};
 use incidents::grouping::group;
 use models::calibration::Budget;
-use pipeline::explanation::{DEFAULT_BUDGET, ExplainOptions, ExplainedVerdict, explain};
+use pipeline::explanation::{ExplainOptions, ExplainedVerdict, explain};
 use pipeline::findings::FindingRef;
 use pipeline::labels::{self, LabelEffect};
 use report::IncidentEvidence;
@@ -132,15 +132,11 @@ impl FindingSource {
         let mut all = Filings::new();
         loop {
             let after = all.last_key_value().map(|(id, _)| *id);
-            let mut response = node.data_request(&DataRequest::FullFilings { after }).await;
-            if let Err(Error::Declined(_)) = response {
-                response = node.data_request(&DataRequest::Filings { after }).await;
-            }
-            match response {
+            match node.data_request(&DataRequest::Filings { after }).await {
                 Ok(DataResponse::Filings(page)) if page.is_empty() => return Ok(all),
                 Ok(DataResponse::Filings(page)) => all.extend(page),
                 Ok(other) => return unexpected(&other),
-                // An older release has none, and a node that is starting has not loaded them.
+                // A node that is starting has not loaded them.
                 Err(Error::Declined(_)) => return Ok(all),
                 Err(error) => return Err(error),
             }
@@ -396,28 +392,12 @@ async fn explain_at(
     id: FindingId,
     options: ExplainOptions,
 ) -> Result<Vec<ExplainedVerdict>, Error> {
-    let node = &node;
-    request_explanation(id, options, |request| async move { node.data_request(&request).await })
-        .await
-}
-
-/// Asks for a finding's explanation through `send`, in a form that the node's release understands.
-async fn request_explanation<Reply: Future<Output = Result<DataResponse, Error>>>(
-    id: FindingId,
-    options: ExplainOptions,
-    send: impl Fn(DataRequest) -> Reply,
-) -> Result<Vec<ExplainedVerdict>, Error> {
     let ExplainOptions { budget, verify } = options;
-    let with_budget =
-        |budget: Budget| DataRequest::Explain { id, budget: budget.to_string(), verify };
-    let request = budget.map_or(DataRequest::ExplainAsConfigured { id, verify }, with_budget);
-
-    let response = match send(request).await {
-        // Older releases must be given a budget.
-        Err(Error::Declined(_)) if budget.is_none() => send(with_budget(DEFAULT_BUDGET)).await,
-        response => response,
+    let request = match budget {
+        Some(budget) => DataRequest::Explain { id, budget: budget.to_string(), verify },
+        None => DataRequest::ExplainAsConfigured { id, verify },
     };
-    match response? {
+    match node.data_request(&request).await? {
         DataResponse::Explained(explained) => Ok(explained),
         other => unexpected(&other),
     }
@@ -425,20 +405,8 @@ async fn request_explanation<Reply: Future<Output = Result<DataResponse, Error>>
 
 async fn examples_at(node: NodeClient, id: FindingId) -> Result<Vec<Example>, Error> {
     let response = timeout(EXAMPLES_TIMEOUT, node.data_request(&DataRequest::Examples(id))).await;
-    let response = match response.map_err(|elapsed| Error::Unexpected(elapsed.to_string()))? {
-        // Older releases return examples to operators only as part of a full explanation.
-        Err(Error::Declined(_)) => {
-            let budget = DEFAULT_BUDGET.to_string();
-            node.data_request(&DataRequest::Explain { id, budget, verify: false }).await
-        }
-        response => response,
-    };
-
-    match response? {
+    match response.map_err(|elapsed| Error::Unexpected(elapsed.to_string()))?? {
         DataResponse::Examples(examples) => Ok(examples),
-        DataResponse::Explained(all) => {
-            Ok(all.into_iter().map(|verdict| verdict.example).collect())
-        }
         other => unexpected(&other),
     }
 }
@@ -541,24 +509,4 @@ fn store_triage(
     update_findings(store, &[(record.id, update.clone())], wall())?;
     let list = query_store(&store.view()?, &prefix_query(&FindingRef::Id(record.id)))?;
     single_match(list, &FindingRef::Id(record.id))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[tokio::test]
-    async fn older_node_explains_with_the_default_budget() {
-        let older_node = |request| async move {
-            let DataRequest::Explain { budget, verify, .. } = request else {
-                return Err(Error::Declined("unknown request".into()));
-            };
-            assert_eq!(budget, DEFAULT_BUDGET.to_string());
-            assert!(verify);
-            Ok(DataResponse::Explained(Vec::new()))
-        };
-
-        let options = ExplainOptions { budget: None, verify: true };
-        assert!(request_explanation(FindingId(1), options, older_node).await.is_ok());
-    }
 }

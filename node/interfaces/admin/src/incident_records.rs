@@ -33,7 +33,7 @@ impl FindingSource {
             Self::Local(store) => Some(local::snapshot(store, wall())?.list),
             Self::Cluster { node, .. } => {
                 match node.incidents().list(version).await.map_err(Error::from) {
-                    // An older release has no records, and a starting node has not loaded them.
+                    // A starting node has not loaded its records.
                     Err(Error::Declined(_) | Error::Unexpected(_)) => {
                         return Ok(Arc::new(self.unfiled_incidents().await?));
                     }

@@ -36,7 +36,7 @@ impl ClusterClient {
                     REQUEST_TIMEOUT,
                 );
                 match call.await? {
-                    // Older nodes send their failures in this form.
+                    // A failure may travel as text.
                     PlaybookResponse::Failed(reason) => Err(rpc::Error::from_reason(reason)),
                     response => Ok(response),
                 }

@@ -4,8 +4,7 @@
 //! some networks from its parent. The identity site tracks accounts across all others.
 //!
 //! A site runs in its *home* region, and may move only to its *failover* regions, which keeps its
-//! logs within them. Older releases have no sites, so they are *enabled* only once every member has
-//! been upgraded.
+//! logs within them.
 
 use super::client::{NODE_TIMEOUT, member, node_errors, status, unexpected};
 use super::{ClusterClient, Error, MoveOutcome, MovePlan, NodeClient, ReachableNode};
@@ -26,7 +25,7 @@ use utoipa::ToSchema;
 /// The status of all sites, and the measurements by which they are placed.
 #[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
 pub struct SitesStatus {
-    /// Whether every member supports sites. Until then, events are routed by entity.
+    /// Whether the cluster analyzes events. After a start on older data, it waits for all members.
     pub enabled: bool,
     #[schema(value_type = BTreeMap<String, SiteStatus>)]
     pub sites: BTreeMap<Text, SiteStatus>,
@@ -119,8 +118,7 @@ pub struct NewSite {
 pub struct IngestRoute {
     /// The addresses that may receive the logs, the best first.
     pub nodes: Vec<String>,
-    /// `None` while the cluster routes events by entity.
-    pub site: Option<Text>,
+    pub site: Text,
     /// The addresses of all members.
     pub members: Vec<String>,
     /// The names of the members by ID.
@@ -136,13 +134,11 @@ impl NodeClient {
         }
     }
 
-    /// Returns the node's view of the sites, or `None` if its release has none.
-    async fn sites(&self) -> Result<Option<SitesView>, Error> {
-        match self.call(&ControlRequest::Sites, NODE_TIMEOUT).await {
-            Ok(ControlResponse::Sites(view)) => Ok(Some(*view)),
-            Ok(other) => unexpected(&other),
-            Err(Error::Declined(_)) => Ok(None),
-            Err(error) => Err(error),
+    /// Returns the node's view of the sites.
+    async fn sites(&self) -> Result<SitesView, Error> {
+        match self.call(&ControlRequest::Sites, NODE_TIMEOUT).await? {
+            ControlResponse::Sites(view) => Ok(*view),
+            other => unexpected(&other),
         }
     }
 }
@@ -154,23 +150,11 @@ fn find<'a>(view: &'a SitesView, name: &str) -> Result<(u32, &'a SiteView), Erro
     found.map(|(number, entry)| (*number, entry)).ok_or_else(|| Error::unknown("site", name, known))
 }
 
-fn unsupported() -> Error {
-    Error::Declined(
-        "sites are available once every member is upgraded; see `watchfire cluster status`".into(),
-    )
-}
-
 /// One node's view of the sites.
 struct NodeResponse {
     status: NodeStatus,
-    view: Option<SitesView>,
+    view: SitesView,
     flags: BTreeMap<String, String>,
-}
-
-/// The response of one node whose release has sites.
-struct NodeSites<'a> {
-    status: &'a NodeStatus,
-    view: &'a SitesView,
 }
 
 /// Describes a site as the `newest` node knows it. Only each node itself knows whether it is
@@ -178,9 +162,8 @@ struct NodeSites<'a> {
 fn site_status(
     workload: u32,
     entry: &SiteView,
-    newest: &NodeSites<'_>,
-    nodes: &[NodeSites<'_>],
-    flags: &BTreeMap<String, String>,
+    newest: &NodeResponse,
+    nodes: &[&NodeResponse],
 ) -> SiteStatus {
     let analyzing = || nodes.iter().filter(|node| node.view.analyzing.contains(&workload));
     let detached = analyzing().filter(|node| node.view.is_detached);
@@ -190,12 +173,12 @@ fn site_status(
         workload,
         home: entry.home.clone(),
         failover: entry.site.settings.failover.to_string(),
-        overflow: overflow::is_enabled(flags, workload),
+        overflow: overflow::is_enabled(&newest.flags, workload),
         standby: Some(entry.standby.clone()).filter(|region| *region != entry.home),
         parent: parent.map(|parent| parent.site.name.clone()),
         networks: entry.site.settings.networks.clone(),
         keys: entry.keys.clone(),
-        owner: entry.owner.map(|owner| node_name(newest.status, owner)),
+        owner: entry.owner.map(|owner| node_name(&newest.status, owner)),
         epoch: entry.epoch,
         served: analyzing().any(|node| Some(node.status.id) == entry.owner),
         detached: detached.map(|node| node.status.name.clone()).collect(),
@@ -211,27 +194,22 @@ impl ClusterClient {
             Ok(NodeResponse { status, view: node.sites().await?, flags: node.flags().await? })
         };
         let responses = self.broadcast(request).await?;
-        let all = || responses.values().flatten();
-        let Some(NodeResponse { status, view, flags }) =
-            all().max_by_key(|node| (node.status.applied, node.status.durable))
+        let nodes: Vec<_> = responses.values().flatten().collect();
+        let Some(newest) =
+            nodes.iter().max_by_key(|node| (node.status.applied, node.status.durable))
         else {
             return Err(Error::Unreachable(node_errors(&responses).collect()));
         };
+        let NodeResponse { status, view, .. } = newest;
 
         let mut result = SitesStatus {
-            enabled: view.as_ref().is_some_and(|view| view.is_enabled),
+            enabled: view.is_enabled,
             sites: BTreeMap::new(),
             nodes: BTreeMap::new(),
             unreachable: node_errors(&responses).collect(),
         };
-        let Some(view) = view else { return Ok(result) };
-
-        let newest = NodeSites { status, view };
-        let nodes: Vec<_> = all()
-            .filter_map(|node| Some(NodeSites { status: &node.status, view: node.view.as_ref()? }))
-            .collect();
         for (workload, entry) in &view.sites {
-            let site = site_status(*workload, entry, &newest, &nodes, flags);
+            let site = site_status(*workload, entry, newest, &nodes);
             result.sites.insert(entry.site.name.clone(), site);
         }
 
@@ -250,7 +228,6 @@ impl ClusterClient {
         let leader = status.leader.and_then(|leader| status.members.get(&leader));
         let address = leader.map_or(contacted, |leader| leader.address.clone());
         let view = NodeClient { transport: self.transport.clone(), address }.sites().await?;
-        let view = view.filter(|view| view.is_enabled).ok_or_else(unsupported)?;
         find(&view, name).map(|(number, site)| (number, site.clone()))
     }
 
@@ -360,33 +337,28 @@ impl ClusterClient {
         let member = status.members.values().find(|member| Some(&member.address) == first);
         let region = member.map_or(&status.region, |member| &member.region);
         let node = NodeClient { transport: self.transport.clone(), address: contacted.clone() };
-        let view = node.sites().await?.filter(|view| view.is_enabled);
+        let view = node.sites().await?;
 
         // The node that determines the default site is down, and its region is unknown. Guessing
         // the site could send logs out of the regions to which their site is restricted.
         if let Some(first) = first.filter(|first| member.is_none() && **first != contacted)
             && site.is_none()
-            && view.as_ref().is_some_and(has_restricted_failover)
+            && has_restricted_failover(&view)
         {
             let reason = "its region, and so the site of the logs, is unknown; pass --site";
             return Err(Error::Unreachable(vec![(first.clone(), reason.into())]));
         }
 
         // A tenant with a site of its own sees no other.
-        let tenant_site = self.transport.tenant().and(view.as_ref()).and_then(only_site);
+        let tenant_site = self.transport.tenant().and_then(|_| only_site(&view));
         let name = site.or(tenant_site).unwrap_or(default_site(region));
         // A region's default site may be missing without being an error, because the leader creates
         // it a moment after the region's first node has joined.
         let is_default = status.members.values().any(|member| default_site(&member.region) == name);
-        let found = match &view {
-            _ if name == IDENTITY_SITE => {
-                return Err(Error::Declined("the identity site accepts no logs".into()));
-            }
-            Some(view) if is_default => find(view, name).ok(),
-            Some(view) => Some(find(view, name)?),
-            None if site.is_some() => return Err(unsupported()),
-            None => None,
-        };
+        if name == IDENTITY_SITE {
+            return Err(Error::Declined("the identity site accepts no logs".into()));
+        }
+        let found = if is_default { find(&view, name).ok() } else { Some(find(&view, name)?) };
 
         let members: Vec<String> =
             status.members.values().map(|member| member.address.clone()).collect();
@@ -399,7 +371,7 @@ impl ClusterClient {
         nodes.retain(|node| seen.insert(node.clone()));
 
         let names = status.members.iter().map(|(id, member)| (*id, member.name.clone())).collect();
-        Ok(IngestRoute { nodes, site: view.as_ref().map(|_| name.into()), members, names })
+        Ok(IngestRoute { nodes, site: name.into(), members, names })
     }
 }
 

@@ -38,8 +38,7 @@ impl ClusterClient {
     }
 
     /// Returns each member's status. A member that lags behind the leader and makes no progress is
-    /// reported as not serving regardless of its own claim, because older releases always claim to
-    /// serve.
+    /// reported as not serving regardless of its own claim.
     pub async fn member_statuses(&self) -> Result<NodeResults<MemberStatus>, Error> {
         let statuses = self.statuses().await?;
         let leaders = statuses

@@ -2,7 +2,7 @@
 
 use super::client::unexpected;
 use super::{Error, NodeClient};
-use cluster::control::{ControlRequest, ControlResponse, UNDECODABLE};
+use cluster::control::{ControlRequest, ControlResponse};
 use cluster::replication::{
     FindingPage, FindingQuery, FindingRank, ReplicatedFinding, TriageUpdate,
 };
@@ -104,13 +104,10 @@ impl NodeClient {
     /// needed.
     pub async fn list_findings(&self, query: FindingQuery) -> Result<FindingList, Error> {
         if query.skips_settled {
-            match self.pages(query.clone(), ControlRequest::ListUnsettledFindings).await {
-                // A node of 0.3.0 or older has no settled findings.
-                Err(Error::Declined(reason)) if reason.starts_with(UNDECODABLE) => {}
-                result => return result,
-            }
+            self.pages(query, ControlRequest::ListUnsettledFindings).await
+        } else {
+            self.pages(query, ControlRequest::ListFindings).await
         }
-        self.pages(query, ControlRequest::ListFindings).await
     }
 
     /// Like [`Self::list_findings`], but only for findings that an analyst has classified.

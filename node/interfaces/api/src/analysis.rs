@@ -167,12 +167,6 @@ struct AccountAssessment {
     score: Option<f64>,
     /// The level of `score`, as in that route: `low`, `medium` from 25, or `high` from 60.
     level: Option<&'static str>,
-    /// The same as `level`.
-    #[schema(deprecated)]
-    risk_level: Option<&'static str>,
-    /// The same as `score`.
-    #[schema(deprecated)]
-    risk: Option<f64>,
     /// The deviation from the profile that recent logons have accumulated. It halves every day.
     profile_deviation: f32,
     /// The profile, up to ten seconds old. Null if the account has not logged on, or if the
@@ -346,16 +340,7 @@ impl ApiState {
         let entity = if can_read { self.account_risk(&user_id).await? } else { None };
         let score = entity.as_ref().map(|entity| entity.score);
         let level = entity.map(|entity| entity.level().name());
-        Ok(AccountAssessment {
-            user_id,
-            score,
-            level,
-            risk_level: level,
-            risk: score,
-            profile_deviation,
-            profile,
-            findings,
-        })
+        Ok(AccountAssessment { user_id, score, level, profile_deviation, profile, findings })
     }
 }
 

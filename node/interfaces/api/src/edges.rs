@@ -16,7 +16,6 @@ use axum::extract::Path;
 use axum::http::{HeaderMap, StatusCode};
 use axum::{Extension, Json};
 use coordination::control_log::access::{AccessToken, AuthenticatedCaller, TokenId, TokenKind};
-use coordination::control_log::features::Feature;
 use coordination::control_log::{Command, CommandReply};
 use std::sync::Arc;
 use uplink::protocol::{self, MAX_REPORT_BYTES};
@@ -104,32 +103,15 @@ async fn join(
     };
 
     let invitation = TokenId::from_secret(invitation.as_bytes());
-    if exchange_token(&api, invitation, id, Box::new(pass)).await? != CommandReply::Done {
+    // Of concurrent calls, only one succeeds. A failure leaves the invitation valid.
+    let exchange = Command::ReplaceToken { old: invitation, id, pass: Box::new(pass) };
+    if api.control.propose(exchange).await? != CommandReply::Done {
         return Err(Problem::conflict("the token has already been used"));
     }
 
     // Respond only once this node accepts the new key, so that the edge node can use it at once.
     api.wait_for_applied(|log| log.authenticate(&id, since)).await?;
     Ok(StatusCode::NO_CONTENT)
-}
-
-/// Replaces the token `old`. Of concurrent calls, only one returns `Done`.
-async fn exchange_token(
-    api: &ApiState,
-    old: TokenId,
-    id: TokenId,
-    pass: Box<AccessToken>,
-) -> Result<CommandReply, Problem> {
-    // With a single command, a failure leaves the old token valid.
-    if api.control.read(|log| log.supports(Feature::TokenExchange))? {
-        return api.control.propose(Command::ReplaceToken { old, id, pass }).await;
-    }
-
-    let revoked = api.control.propose(Command::RevokeToken(old)).await?;
-    if revoked == CommandReply::Done {
-        api.control.propose(Command::AddToken { id, pass }).await?;
-    }
-    Ok(revoked)
 }
 
 /// Report the findings of an edge node

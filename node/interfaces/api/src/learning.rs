@@ -55,7 +55,7 @@ struct NodeModels {
     version: Option<u64>,
     /// The ID of its bundle.
     bundle: String,
-    /// The detectors, latency and memory. Null for a node of release 0.1.0.
+    /// The detectors, latency and memory.
     performance: Option<NodePerformance>,
 }
 

@@ -3,7 +3,6 @@
 //! A cluster keeps all added, edited and disabled rules in one document. A change replaces the
 //! version that it was computed from, and fails if another change came first.
 
-use super::ControlLogHandle;
 use super::body::Object;
 use super::guard::require_permission;
 use super::problem::Problem;
@@ -14,7 +13,6 @@ use axum::extract::Path;
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
-use coordination::control_log::features::Feature;
 use coordination::control_log::{ControlLog, Document};
 use coordination::roles::{Permission, Resource};
 use pipeline::adapters::documents::RULES;
@@ -171,15 +169,6 @@ async fn change_rule(
     Path(id): Path<String>,
     Json(Object(change)): Json<Object<RuleChange>>,
 ) -> Result<StatusCode, Problem> {
-    // Release 0.1.0 cannot read a rule document with edits. Edits have no feature of their own, but
-    // the nodes that support `Incidents` also support them.
-    if let ControlLogHandle::Cluster(log) = &api.control
-        && change.yaml.is_some()
-        && !log.supports(Feature::Incidents)
-    {
-        return Err(Problem::conflict("rules cannot be edited until all nodes are upgraded"));
-    }
-
     let catalog = api.rule_catalog().await?;
     let version = catalog.version;
     let changed = spawn_blocking(move || catalog.change(&id, &change)).await;

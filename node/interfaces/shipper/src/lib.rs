@@ -43,8 +43,7 @@ const SAVE_INTERVAL: Duration = Duration::from_millis(200);
 
 const DISCOVERY_RETRY_DELAY: Duration = Duration::from_millis(500);
 
-/// The interval at which a sender looks up its nodes again. It then returns to its preferred one,
-/// and notices that an upgraded cluster has sites.
+/// The interval at which a sender looks up its nodes again. It then returns to its preferred one.
 const REDISCOVERY_INTERVAL: Duration = Duration::from_secs(30);
 
 /// A failure to ship one or all logs.
@@ -181,8 +180,6 @@ struct ShipperContext {
     query_nodes: Vec<String>,
     /// The names of the nodes by ID.
     names: BTreeMap<u64, String>,
-    /// Whether the logs go to a site, which older releases lack.
-    has_site: bool,
     /// Whether the cluster's parsers are loaded. Sorting may parse the records here, and without
     /// these parsers it would skip their masking of fields.
     has_parsers: bool,
@@ -207,16 +204,15 @@ impl ShipperContext {
     /// Directs `client` to a route's nodes and site.
     fn use_route(&mut self, client: &mut IngestClient<'_>, route: IngestRoute) {
         // The default site must not change in the middle of a log.
-        self.config.site = self.config.site.take().or(route.site.as_ref().map(ToString::to_string));
+        self.config.site.get_or_insert_with(|| route.site.to_string());
         // For finished files, the site waits for models that are in training, so that the result
         // does not depend on timing.
         let is_replay = !self.config.follow;
-        let site = route.site.map(|site| SiteChoice { is_replay, ..SiteChoice::new(site) });
+        let site = SiteChoice { is_replay, ..SiteChoice::new(route.site) };
         self.query_nodes = route.members;
-        self.has_site = site.is_some();
         self.names.extend(route.names);
 
-        client.set_destination(route.nodes.clone(), site);
+        client.set_destination(route.nodes.clone(), Some(site));
         // Return to the preferred node, unless a stall is making the client try the others.
         if !self.is_stalled {
             client.reset_order(&route.nodes);
@@ -300,7 +296,6 @@ impl LogShipper {
                 cluster,
                 query_nodes: Vec::new(),
                 names: BTreeMap::new(),
-                has_site: false,
                 has_parsers: false,
                 discovered_at: Duration::ZERO,
                 is_stalled: false,
@@ -334,9 +329,7 @@ impl LogShipper {
         let ShipperConfig { durability, timeout, .. } = self.ctx.config;
         let mut client = IngestClient::new(&transport, Vec::new(), durability, timeout);
         self.ctx.use_route(&mut client, route);
-        if self.ctx.has_site {
-            self.ctx.load_parsers().await;
-        }
+        self.ctx.load_parsers().await;
         self.init_inputs(inputs);
 
         while !*stop.borrow() {

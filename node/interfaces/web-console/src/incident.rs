@@ -280,14 +280,8 @@ async fn respond_panel(
     let (cluster, lead) = api.findings().cluster().zip(lead)?;
     let id = lead.id.to_string();
     let entity = lead.entity.to_string();
-    let propose = async {
-        match cluster.proposals(&case.incident.id.to_string()).await {
-            // A node of an earlier release proposes playbooks only for a finding.
-            Err(_) => cluster.proposals(&id).await,
-            proposals => proposals,
-        }
-    };
-    let load = async { tokio::try_join!(propose, cluster.runs()) };
+    let incident = case.incident.id.to_string();
+    let load = async { tokio::try_join!(cluster.proposals(&incident), cluster.runs()) };
     Some(match timeout(PLAYBOOKS_TIMEOUT, load).await {
         Ok(Ok((proposals, mut runs))) => {
             let own: std::collections::BTreeSet<_> = case.incident.findings().collect();

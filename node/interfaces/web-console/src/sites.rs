@@ -47,7 +47,7 @@ fn head(status: &SitesStatus) -> Html {
         div.head #head { div {
             h1 {
                 @if !status.enabled {
-                    "Sites are available once every node is upgraded"
+                    "Sites are available once every member has started with this release"
                 } @else if !detached.is_empty() {
                     "Cut off from the quorum: " (list(&detached))
                 } @else if !waiting.is_empty() {

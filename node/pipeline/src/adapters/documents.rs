@@ -78,8 +78,6 @@ pub enum DocumentRejection {
     /// The document is malformed, or has a setting that is not permitted.
     #[error("{reason}")]
     Invalid { reason: String },
-    #[error("{setting} requires that all members are upgraded")]
-    SettingNeedsUpgrade { setting: String },
     #[error("these channel settings require that all members are upgraded")]
     ChannelNeedsUpgrade,
     /// The document is valid, but the subsystem could not get ready for it.

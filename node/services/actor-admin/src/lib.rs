@@ -23,13 +23,10 @@ use cluster::member::{ControlLogReader, LocalNode};
 use cluster::rpc::{self, Error, Registry};
 use cluster::trace::{self, TraceContext};
 use cluster::transport::{Caller, Principal, Transport};
-use coordination::features::Feature;
-use coordination::roles::{Permission, Resource};
+use coordination::roles::Permission;
 use endpoint::AdminCall;
 use local::LocalActors;
-use message::{
-    ActorAdminRequest, ActorAdminResponse, ActorCommand, NodeActors, NodeRequest, encode,
-};
+use message::{ActorAdminRequest, ActorAdminResponse, NodeActors, NodeRequest, encode};
 use node_health::checker::HealthChecker;
 use response_service::ResponseService;
 use session::Sessions;
@@ -143,16 +140,8 @@ impl ActorAdmin {
         }
 
         self.control_calls.fetch_add(1, Relaxed);
-        // Older releases know only `ListLocal`, and `Command` without `Kill`. `Forward` is
-        // preferred for commands, because it also names the original caller.
-        let is_upgraded = deps.view.supports(Feature::RemoteActors);
         let request = match call.request {
             NodeRequest::List { states } => ActorAdminRequest::ListLocal { states },
-            NodeRequest::Command { path, command }
-                if command != ActorCommand::Kill && !is_upgraded =>
-            {
-                ActorAdminRequest::Command { path, act: command }
-            }
             request => {
                 let user = call.user.or(Some(call.caller));
                 ActorAdminRequest::Forward { node: target.name.clone(), user, request }
@@ -211,7 +200,7 @@ impl rpc::Service for ActorAdmin {
 
     fn permission(request: &ActorAdminRequest) -> Permission {
         match request {
-            ActorAdminRequest::Command { .. } => Permission::Write(Resource::Members),
+            ActorAdminRequest::Retired(never) => match *never {},
             ActorAdminRequest::Forward { request, .. } => request.permission(),
             ActorAdminRequest::ListLocal { .. }
             | ActorAdminRequest::ListCluster { .. }
@@ -221,9 +210,6 @@ impl rpc::Service for ActorAdmin {
 
     fn audit(request: &ActorAdminRequest) -> Option<String> {
         match request {
-            ActorAdminRequest::Command { path, act } => {
-                Some(format!("ActorCommand {} {path}", act.name()))
-            }
             ActorAdminRequest::Forward { node, request, .. } => match request {
                 NodeRequest::Command { path, command } => {
                     Some(format!("ActorCommand {} {path} on {node}", command.name()))
@@ -250,9 +236,6 @@ impl rpc::Service for ActorAdmin {
                 }
                 ActorAdminRequest::ListLocal { states } => {
                     self.execute(call(NodeRequest::List { states }, None)).await
-                }
-                ActorAdminRequest::Command { path, act } => {
-                    self.execute(call(NodeRequest::Command { path, command: act }, None)).await
                 }
                 ActorAdminRequest::ListCluster { node, states } => {
                     let list = call(NodeRequest::List { states }, None);

@@ -5,6 +5,7 @@ pub use node_health::checker::HealthView;
 use cluster::rpc::{Error, Message};
 use coordination::roles::{Permission, Resource};
 use domain::codec;
+use domain::codec::Retired;
 use flow_control::tree::LifecycleStatus;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -17,18 +18,25 @@ const VERSION: u8 = 1;
 pub enum ActorAdminRequest {
     /// Lists the receiving node's actors, optionally with their states.
     #[serde(rename = "Here")]
-    ListLocal { states: bool },
+    ListLocal {
+        states: bool,
+    },
     /// Lists the actors of all nodes, or only of `node`. The receiver queries its peers.
     #[serde(rename = "Everywhere")]
-    ListCluster { node: Option<String>, states: bool },
+    ListCluster {
+        node: Option<String>,
+        states: bool,
+    },
     /// Returns the receiving node's health warnings.
     Health,
-    /// Sends a command to one of the receiving node's actors.
-    #[serde(rename = "Act")]
-    Command { path: String, act: ActorCommand },
+    Retired(Retired),
     /// Has the named member, which may be the receiver, execute a request. `user` is the name of
     /// the user of a node's API.
-    Forward { node: String, user: Option<String>, request: NodeRequest },
+    Forward {
+        node: String,
+        user: Option<String>,
+        request: NodeRequest,
+    },
 }
 
 /// A request that one node executes for a caller anywhere in the cluster.

@@ -11,7 +11,6 @@ use super::relay;
 use super::session::{SessionPeers, SessionSupervisor};
 use actors::behavior::{Behavior, Context, Handled};
 use cluster::transport::{BoxStream, Caller};
-use coordination::features::Feature;
 use ractor::{Actor, ActorCell, ActorRef, SpawnErr};
 use ractor_cluster::NodeServerMessage;
 use serde::Serialize;
@@ -87,9 +86,8 @@ impl SessionManager {
         self.sessions.retain(|_, session| !session.is_finished());
 
         let Ok(deps) = self.admin.deps() else { return Ok(()) };
-        // An older node would count each attempt as a failed handshake. Tenants can only list
-        // their actors, for which the control lane suffices.
-        if !deps.view.supports(Feature::RemoteActors) || deps.view.tenant().is_some() {
+        // Tenants can only list their actors, for which the control lane suffices.
+        if deps.view.tenant().is_some() {
             return Ok(());
         }
         // A session announces all remotely callable actors of its process. Simulated nodes share

@@ -1,8 +1,7 @@
 //! Runs searches and backtests through one node, which asks the others, and downloads segments.
 //!
 //! Such work outlasts a request, so it is started as a *job* and then polled. A *scan* is one
-//! node's part of a search, and a *backtest* tries a rule on past events. The *extended* jobs carry
-//! the query features that older releases lack.
+//! node's part of a search, and a *backtest* tries a rule on past events.
 
 use crate::Archive;
 use crate::message::{ArchiveRequest, ArchiveResponse, Gaps, Job, Scan, decode_scanned};
@@ -22,53 +21,35 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 const WAIT: Duration = Duration::from_millis(250);
 const MAX_WAITS: u32 = 240;
 
-/// Runs a search through the node at `address`. An older node does not know the extended job, so it
-/// gets the plain one if the query uses no extended syntax.
+/// Runs a search through the node at `address`.
 pub async fn search(
     transport: &Transport,
     address: &str,
     request: &SearchRequest,
 ) -> Result<SearchResponse, Error> {
-    // The node reports the errors of a query. It may be older, so it gets the canonical text.
+    // The node reports the errors of a query. The previous release needs the canonical text.
     let query = Query::parse(&request.query);
     let text = query.as_ref().map_or(request.query.as_str(), Query::text).to_owned();
-    let request = &SearchRequest { query: text, ..request.clone() };
-    let is_extended = query.is_ok_and(|query| query.is_extended());
+    let request = SearchRequest { query: text, ..request.clone() };
 
-    let job = Job::ExtendedSearch { request: request.clone(), all_fields: request.all_fields };
-    let response = match run(transport, address, job).await {
-        Err(Error::Unsupported(_)) if !is_extended => {
-            run(transport, address, Job::Search(request.clone())).await?
-        }
-        result => result?,
-    };
-
-    match response {
+    let job = Job::Search { all_fields: request.all_fields, request };
+    match run(transport, address, job).await? {
         ArchiveResponse::Document { bytes, .. } => {
             serde_json::from_slice(&bytes).map_err(Error::malformed)
         }
-        ArchiveResponse::Search(response) => Ok(*response),
         _ => Err(Error::unexpected(&"to a search")),
     }
 }
 
-/// Runs another node's part of a search. An older node takes part if it understands the query.
+/// Runs another node's part of a search.
 pub(crate) async fn scan(
     transport: &Transport,
     address: &str,
     scan: Scan,
 ) -> Result<(Collector, Gaps), Error> {
-    let job = Job::ExtendedScan(Box::new(scan.clone()), scan.goal.extension.clone());
-    let response = match run(transport, address, job).await {
-        Err(Error::Unsupported(_)) if !scan.goal.extension.is_required => {
-            run(transport, address, Job::Scan(Box::new(scan))).await?
-        }
-        result => result?,
-    };
-
-    match response {
+    let extension = scan.goal.extension.clone();
+    match run(transport, address, Job::Scan(Box::new(scan), extension)).await? {
         ArchiveResponse::Document { bytes, .. } => decode_scanned(&bytes),
-        ArchiveResponse::Scanned(found, gaps) => Ok((*found, gaps)),
         _ => Err(Error::unexpected(&"to a scan")),
     }
 }
@@ -154,7 +135,7 @@ pub(crate) async fn run(
     let id = host::entropy::random();
     // A client's `Start` may time out although the job runs, so polling goes ahead anyway. A
     // timeout of a poll, or of a scan between nodes, is an error.
-    let mut may_time_out = !matches!(job, Job::Scan(_) | Job::ExtendedScan(..));
+    let mut may_time_out = !matches!(job, Job::Scan(..));
     let mut request = ArchiveRequest::Start(id, job);
     let mut document = Vec::new();
 

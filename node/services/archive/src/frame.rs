@@ -21,7 +21,7 @@ use std::sync::Arc;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Version {
     V1 = 1,
-    /// Adds the fields of each event. Release 0.2.0 cannot read it.
+    /// Adds the fields of each event.
     V2 = 2,
 }
 

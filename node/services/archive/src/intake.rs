@@ -157,8 +157,10 @@ impl Archive {
 
     fn encode(&self, site: &str, received: &[Received<'_>]) -> Vec<Frame> {
         let now = self.deps.clock.wall();
-        let version = if (self.deps.supports_field_columns)() { Version::V2 } else { Version::V1 };
-        received.iter().flat_map(|records| frame::encode(site, *records, now, version)).collect()
+        received
+            .iter()
+            .flat_map(|records| frame::encode(site, *records, now, Version::V2))
+            .collect()
     }
 
     /// Selects the node that stores a site's records. Raw records stay in the home region of their

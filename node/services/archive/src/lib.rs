@@ -102,8 +102,6 @@ pub struct ArchiveDeps {
     pub members: Members,
     /// Returns whether the member with this ID has been removed from the cluster.
     pub has_left: Box<dyn Fn(u64) -> bool + Send + Sync>,
-    /// Returns whether all members can read frames and segments of version 2.
-    pub supports_field_columns: Box<dyn Fn() -> bool + Send + Sync>,
     pub committed_erasures: CommittedErasures,
     pub transport: Arc<Transport>,
     pub view: Arc<dyn ClusterView>,

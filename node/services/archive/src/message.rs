@@ -9,9 +9,10 @@ use crate::inventory::{Day, Page};
 use crate::segment::SegmentInfo;
 use cluster::rpc::{Error, Message};
 use domain::codec;
+use domain::codec::Retired;
 use search::{
     BacktestReport, BacktestRequest, BacktestSubject, Collector, Coverage, Goal, GoalExtension,
-    SearchRequest, SearchResponse, TimeRange,
+    SearchRequest, TimeRange,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -59,21 +60,21 @@ pub enum ArchiveRequest {
 /// Work that may take longer than one request.
 #[derive(Serialize, Deserialize)]
 pub enum Job {
-    Search(SearchRequest),
+    Retired1(Retired),
     Backtest(BacktestRequest),
-    Scan(Box<Scan>),
+    Retired2(Retired),
     /// Fetches a segment from the node `holder`, and stores it.
     Copy {
         id: String,
         holder: String,
     },
     /// A search whose result is an [`ArchiveResponse::Document`] with the response in JSON.
-    ExtendedSearch {
+    Search {
         request: SearchRequest,
         all_fields: bool,
     },
     /// A scan whose result is an [`ArchiveResponse::Document`] from [`encode_scanned`].
-    ExtendedScan(Box<Scan>, GoalExtension),
+    Scan(Box<Scan>, GoalExtension),
 }
 
 /// One node's part of a search.
@@ -108,9 +109,9 @@ pub struct Task {
 pub enum ArchiveResponse {
     Pending,
     Accepted,
-    Search(Box<SearchResponse>),
+    Retired1(Retired),
     Backtest(Box<BacktestReport>),
-    Scanned(Box<Collector>, Gaps),
+    Retired2(Retired),
     Segments {
         segments: Vec<SegmentInfo>,
         gaps: Gaps,

@@ -134,7 +134,7 @@ impl Archive {
             return Err("too many searches are running on this node; retry later".into());
         }
 
-        let is_internal = matches!(job, Job::Scan(_) | Job::ExtendedScan(..) | Job::Copy { .. });
+        let is_internal = matches!(job, Job::Scan(..) | Job::Copy { .. });
         if !is_internal {
             let quota = self.deps.view.quotas().map(|quotas| quotas.searches_per_hour);
             lock(&self.searches).admit(quota, self.deps.clock.now())?;
@@ -152,12 +152,7 @@ impl Archive {
     fn run(self: Arc<Self>, job: Job) -> BoxFuture<'static, Result<ArchiveResponse>> {
         Box::pin(async move {
             Ok(match job {
-                Job::Search(request) => {
-                    let mut response = self.search(&request).await?;
-                    response.shrink();
-                    ArchiveResponse::Search(response.into())
-                }
-                Job::ExtendedSearch { request, all_fields } => {
+                Job::Search { request, all_fields } => {
                     let response = self.search(&SearchRequest { all_fields, ..request }).await?;
                     document(move || serde_json::to_vec(&response)).await?
                 }
@@ -168,13 +163,7 @@ impl Archive {
                     self.fetch_copy(id, &holder).await?;
                     ArchiveResponse::Accepted
                 }
-                Job::Scan(scan) => {
-                    let goal = scan.goal.clone();
-                    let (mut found, gaps) = self.scan(*scan).await?;
-                    found.shrink(&goal);
-                    ArchiveResponse::Scanned(found.into(), gaps)
-                }
-                Job::ExtendedScan(mut scan, extension) => {
+                Job::Scan(mut scan, extension) => {
                     scan.goal.extension = extension;
                     let (found, gaps) = self.scan(*scan).await?;
                     document(move || encode_scanned(&found, &gaps)).await?
@@ -262,7 +251,7 @@ fn export_audit_entry(range: TimeRange) -> String {
 /// Describes a search or backtest. The jobs between nodes are not audited.
 fn job_audit_entry(job: &Job) -> Option<String> {
     match job {
-        Job::Search(request) | Job::ExtendedSearch { request, .. } => {
+        Job::Search { request, .. } => {
             let period = describe_period(request.since.as_deref(), request.until.as_deref());
             Some(format!("Search {}{period}", request.query))
         }
@@ -276,7 +265,8 @@ fn job_audit_entry(job: &Job) -> Option<String> {
             let period = describe_period(request.since.as_deref(), request.until.as_deref());
             Some(format!("Backtest {subject}{period}"))
         }
-        Job::Scan(_) | Job::ExtendedScan(..) | Job::Copy { .. } => None,
+        Job::Scan(..) | Job::Copy { .. } => None,
+        Job::Retired1(never) | Job::Retired2(never) => match *never {},
     }
 }
 
@@ -319,7 +309,7 @@ impl rpc::Service for Archive {
         // Operators may send the requests that are audited, and those that need an ID from one.
         let is_audited = matches!(
             request,
-            ArchiveRequest::Start(_, Job::Search(_) | Job::ExtendedSearch { .. } | Job::Backtest(_))
+            ArchiveRequest::Start(_, Job::Search { .. } | Job::Backtest(_))
                 | ArchiveRequest::Poll(_)
                 | ArchiveRequest::Export { .. }
                 // Only an export reveals a segment's ID, which is partly random.

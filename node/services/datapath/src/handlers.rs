@@ -101,10 +101,6 @@ impl DataPath {
             DataRequest::MarkAnalyzed { durability, range } => {
                 running.ingest.mark(site, durability, &range).await
             }
-            DataRequest::Preview
-            | DataRequest::MixedAppend
-            | DataRequest::Sort
-            | DataRequest::KeepAlive => DataResponse::Refused("send the records themselves".into()),
             _ => running.serve(request, payload).await,
         }
     }
@@ -118,12 +114,12 @@ impl DataPath {
         request: UnwrappedRequest<'_>,
     ) -> DataResponse {
         let UnwrappedRequest { site, request, payload } = request;
-        if let Err(reason) = running.ingest.wait_for_owners(site.as_ref()).await {
+        let priority = Priority::of_sender(&sender, &*running.ingest.view);
+        let site = running.ingest.choose_site(site, priority);
+        if let Err(reason) = running.ingest.wait_for_owners(&site.site).await {
             return DataResponse::Retry(reason);
         }
 
-        let priority = Priority::of_sender(&sender, &*running.ingest.view);
-        let site = running.ingest.prioritize(site, priority);
         // A stream reserves its memory when it opens.
         let _parsing = match request {
             DataRequest::OpenStream(_) | DataRequest::ContinueStream(_) => None,
@@ -160,11 +156,11 @@ impl RunningState {
         let local = &self.ingest.local;
         match request {
             DataRequest::SiteParts { target, durability, sources } => {
-                self.analyze_shares(Some(target), durability, sources, payload).await
+                self.analyze_shares(target, durability, sources, payload).await
             }
             DataRequest::HighPriorityParts { target, durability, sources } => {
                 let target = SiteTarget { priority: Priority::High, ..target };
-                self.analyze_shares(Some(target), durability, sources, payload).await
+                self.analyze_shares(target, durability, sources, payload).await
             }
             DataRequest::WithCopies(copies) => self.analyze_with_copies(copies, payload).await,
             DataRequest::SiteMark { target, durability, range } => {
@@ -183,16 +179,8 @@ impl RunningState {
             DataRequest::Logons { site, logons } => local.identity.serve(site, &logons),
             DataRequest::CompareFilings(digests) => self.filings.compare(&digests),
             DataRequest::StoreFilings(filings) => self.filings.merge(filings).await,
-            DataRequest::Filings { after } => self.filings.legacy_page(after),
-            DataRequest::FullFilings { after } => DataResponse::Filings(self.filings.page(after)),
+            DataRequest::Filings { after } => DataResponse::Filings(self.filings.page(after)),
             DataRequest::Ledger { source } => self.ledger_summary(source).await,
-            DataRequest::Part { source, durability } => {
-                let sources = vec![(source, payload.len() as u32)];
-                self.analyze_shares(None, durability, sources, payload).await
-            }
-            DataRequest::Parts { durability, sources } => {
-                self.analyze_shares(None, durability, sources, payload).await
-            }
             DataRequest::ReadRegisters { prefix } => self.registers.serve_read(&prefix).await,
             DataRequest::WriteRegister(register) => self.registers.serve_write(register).await,
             DataRequest::Replicate(copies) => local.peer_ledgers.copies.store(copies).await,
@@ -229,18 +217,12 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         DataRequest::Append { .. }
         | DataRequest::MultiAppend { .. }
         | DataRequest::SortedAppend { .. }
-        | DataRequest::MixedAppend
-        | DataRequest::Preview
-        | DataRequest::Sort
         | DataRequest::OpenStream(_)
         | DataRequest::ContinueStream(_)
-        | DataRequest::KeepAlive
         | DataRequest::MarkAnalyzed { .. } => {
             caller.authorize(Permission::Write(Resource::Events)).map_err(|error| error.to_string())
         }
-        DataRequest::Part { .. }
-        | DataRequest::Parts { .. }
-        | DataRequest::SiteParts { .. }
+        DataRequest::SiteParts { .. }
         | DataRequest::HighPriorityParts { .. }
         | DataRequest::WithCopies(_)
         | DataRequest::SiteMark { .. }
@@ -262,7 +244,6 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
             Principal::Operator { .. } => Err("only nodes may send this request".into()),
         },
         DataRequest::Filings { .. }
-        | DataRequest::FullFilings { .. }
         | DataRequest::HourHeads { .. }
         | DataRequest::Hours(_)
         | DataRequest::Forecasts(_)
@@ -276,6 +257,13 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         DataRequest::Ledger { .. } | DataRequest::ForSite(_) | DataRequest::InConfiguredZone => {
             Ok(())
         }
+        DataRequest::Retired1(never)
+        | DataRequest::Retired2(never)
+        | DataRequest::Retired3(never)
+        | DataRequest::Retired4(never)
+        | DataRequest::Retired5(never)
+        | DataRequest::Retired6(never)
+        | DataRequest::Retired7(never) => match *never {},
     }
 }
 
@@ -306,10 +294,10 @@ impl RunningState {
     }
 
     /// Analyzes events that another node has forwarded. `sources` gives each share's source and its
-    /// length in `events`. `target` is `None` if they were routed by entity instead of by site.
+    /// length in `events`.
     async fn analyze_shares(
         &self,
-        target: Option<SiteTarget>,
+        target: SiteTarget,
         durability: message::Durability,
         sources: Vec<(Text, u32)>,
         events: &[u8],

@@ -30,7 +30,7 @@ mod startup;
 pub use analytics::hourly_counts::history;
 pub use owner::engine::{Error, NodeCapacity};
 pub use protocol::message::events::read as read_events;
-pub use protocol::split::{Portion, Route, group_by_part, parts, split};
+pub use protocol::split::{Portion, group_by_part, parts};
 pub use recovery::layout::Layout;
 pub use recovery::ledger::WHOLE_SOURCE;
 
@@ -176,9 +176,9 @@ impl DataPath {
         Ok(Arc::clone(&self.running()?.registers))
     }
 
-    /// Returns the site for records that name none, unless events are still routed by entity.
-    pub fn default_site(&self) -> Result<Option<Text>, DataPathUnavailable> {
-        Ok(self.running()?.ingest.choose_site(None).map(|choice| choice.site))
+    /// Returns the site for records that name none.
+    pub fn default_site(&self) -> Result<Text, DataPathUnavailable> {
+        Ok(self.running()?.ingest.view.default_site())
     }
 
     /// Returns this node's checkpoints of one entry of entity state, one for each workload.
@@ -215,7 +215,7 @@ impl DataPath {
         site: Option<&str>,
     ) -> Result<SenderBudget, DataPathUnavailable> {
         let ingest = &self.running()?.ingest;
-        let site = site.map_or_else(|| ingest.site_name(None), Text::from);
+        let site = site.map_or_else(|| ingest.view.default_site(), Text::from);
         let priority = Priority::of_sender(sender, &*ingest.view);
         let can_be_deferred = ingest.archive.as_ref().is_some_and(|own| own.may_defer(sender));
         Ok(self.budget.for_sender(sender, &site, priority, can_be_deferred))
@@ -243,13 +243,12 @@ impl DataPath {
         streams: &[Received<'_>],
     ) -> Result<Option<StoreError>, DataPathUnavailable> {
         let ingest = &self.running()?.ingest;
-        let choice = site.map(message::SiteChoice::new);
+        let priority = Priority::of_sender(sender, &*ingest.view);
+        let choice = ingest.choose_site(site.map(message::SiteChoice::new), priority);
         let mut received = Vec::new();
         for &records in streams {
             let is_deferred = match &ingest.archive {
-                Some(archive) => {
-                    archive.defer(&ingest.site_name(choice.as_ref()), sender, records).await
-                }
+                Some(archive) => archive.defer(&choice.site, sender, records).await,
                 None => false,
             };
             if !is_deferred {
@@ -263,9 +262,8 @@ impl DataPath {
         let names: Vec<Text> = received.iter().map(|records| records.source.into()).collect();
         let streams: Vec<_> =
             names.iter().zip(received.iter().map(|records| records.batches)).collect();
-        let priority = Priority::of_sender(sender, &*ingest.view);
         let analysis = self.analyze(site, priority, durability, &streams);
-        let intake = ingest.archive_during(choice.as_ref(), &received, can_retry, analysis).await?;
+        let intake = ingest.archive_during(&choice, &received, can_retry, analysis).await?;
         Ok(intake.stored.err())
     }
 
@@ -279,18 +277,18 @@ impl DataPath {
         streams: &[(&Text, &[PositionedBatch])],
     ) -> Result<(), DataPathUnavailable> {
         let ingest = &self.running()?.ingest;
+        let site = ingest.choose_site(site.map(message::SiteChoice::new), priority);
         let mut reason = String::new();
 
         for _ in 0..ANALYZE_ATTEMPTS {
             let attempt = async {
-                let site = ingest.prioritize(site.map(message::SiteChoice::new), priority);
-                ingest.wait_for_owners(site.as_ref()).await?;
+                ingest.wait_for_owners(&site.site).await?;
                 let _permit = self.appends.acquire(priority).await;
-                ingest.analyze_merged(site, durability, streams).await
+                ingest.analyze_merged(&site, durability, streams).await
             };
             match attempt.await {
                 Ok(()) => return Ok(()),
-                Err(error) if ingest.is_cut_off_from(site) => {
+                Err(error) if ingest.is_cut_off_from(&site.site) => {
                     return Err(DataPathUnavailable(format!("this region is cut off: {error}")));
                 }
                 Err(error) => reason = error,

@@ -6,7 +6,6 @@ use crate::{DataPath, RunningState};
 use actors::detection::ensemble::EnsembleStatus;
 use actors::detection::findings::FindingsStatus;
 use actors::observe::Directory;
-use coordination::features::Feature;
 use domain::{DetectorKind, lock};
 use flow_control::breaker::{BreakerMetrics, BreakerState};
 use flow_control::tree::LifecycleStatus;
@@ -108,10 +107,7 @@ impl Reporter for DataPath {
         }
 
         let disabled = running.pipeline.disabled_models.current();
-        // The pretrained models also wait for the end of an upgrade, which has its own warning.
-        let is_upgrading = running.ingest.view.lacks(Feature::PretrainedModels);
-        let by_operator = disabled.iter().filter(|kind| !(is_upgrading && kind.is_pretrained()));
-        let names: Vec<&str> = by_operator.map(|kind| kind.name()).collect();
+        let names: Vec<&str> = disabled.iter().map(|kind| kind.name()).collect();
         if !names.is_empty() {
             let names = names.join(", ");
             warnings.push(format!("models are turned off: {names}; see `watchfire cluster ml`"));

@@ -14,16 +14,15 @@ mod streaming;
 pub(crate) use buffer::decoder;
 pub use buffer::{LogBuffer, SendProgress};
 
-use crate::limits::{MAX_CONCURRENT_APPENDS, NO_ROOM_DELAY, RETRY_DELAY};
+use crate::limits::{NO_ROOM_DELAY, RETRY_DELAY};
 use crate::protocol::lane::call_encoded;
 use crate::protocol::message::{
     self, AnalyzedRange, AppendOutcome, DataRequest, DataResponse, Durability, RetryCause,
     SiteChoice, encode,
 };
 use cluster::transport::Transport;
-use domain::limits::LATE_SECONDS;
 use domain::{Text, Timestamp};
-use futures_util::future::{join, join_all};
+use futures_util::future::join;
 use host::ReadError;
 use host::clock::{Clock as _, SystemClock};
 use host::read::CHUNK_BYTES;
@@ -36,13 +35,6 @@ use tokio::time::{Sleep, sleep};
 
 /// The time a node has to report its progress.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(6);
-
-/// Concurrent requests to a node: half of its limit.
-const MAX_CONCURRENT_REQUESTS: usize = MAX_CONCURRENT_APPENDS / 2;
-
-/// The most rounds of single-log requests after a multi-log request fails. The number doubles with
-/// each failure, so that older nodes are rarely retried.
-const MAX_FALLBACK_ROUNDS: u32 = 64;
 
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -85,22 +77,6 @@ impl RoundOutcome {
     }
 }
 
-/// The backoff from multi-log requests, which older nodes reject.
-#[derive(Default)]
-struct Fallback {
-    /// The remaining rounds of single-log requests.
-    remaining_rounds: u32,
-    /// The length of the current backoff.
-    total_rounds: u32,
-}
-
-impl Fallback {
-    fn back_off(&mut self) {
-        self.total_rounds = (2 * self.total_rounds).clamp(2, MAX_FALLBACK_ROUNDS);
-        self.remaining_rounds = self.total_rounds;
-    }
-}
-
 /// Sends any number of logs to a cluster.
 pub struct IngestClient<'a> {
     transport: &'a Transport,
@@ -116,7 +92,6 @@ pub struct IngestClient<'a> {
     deadline: Option<Pin<Box<Sleep>>>,
     /// The last reason for a retry.
     reason: String,
-    fallback: Fallback,
 }
 
 impl<'a> IngestClient<'a> {
@@ -136,11 +111,10 @@ impl<'a> IngestClient<'a> {
             timeout,
             deadline: None,
             reason: "no node has responded yet".into(),
-            fallback: Fallback::default(),
         }
     }
 
-    /// Sets the nodes to send to, and the site. Only a cluster that supports sites accepts one.
+    /// Sets the nodes to send to, and the site.
     pub fn set_destination(&mut self, nodes: Vec<String>, site: Option<SiteChoice>) {
         // Keep the order, so that a node that has just failed is not tried first again.
         if nodes.len() != self.nodes.len() || nodes.iter().any(|node| !self.nodes.contains(node)) {
@@ -286,29 +260,11 @@ impl<'a> IngestClient<'a> {
         if let Some(index) = streamed {
             return Ok(vec![(index, self.stream(logs[index], now).await?)]);
         }
-        if let Some(site) = &self.site {
-            // In a replay of finished files, no log may get ahead of another's unread records.
-            let lengths = multi_source::earliest(logs, site.is_replay);
-            return self.submit_in_order(logs, lengths, now).await;
-        }
 
-        // Without a site, try one request for all logs, and fall back to one request per log.
-        self.fallback.remaining_rounds = self.fallback.remaining_rounds.saturating_sub(1);
-        let lengths = multi_source::earliest(logs, false);
-        if self.fallback.remaining_rounds == 0
-            && lengths.len() > 1
-            && let Some(body) = multi_source::request(logs, &lengths, self.durability, now)
-        {
-            if let Ok(DataResponse::MultiAppend(outcomes)) = self.call(body).await {
-                self.fallback = Fallback::default();
-                return Ok(results_by_log(lengths, outcomes));
-            }
-            self.fallback.back_off();
-        }
-
-        let this = &*self;
-        let send = |(index, body)| async move { (index, this.append(body).await) };
-        Ok(join_all(self.requests(logs, now)?.into_iter().map(send)).await)
+        // In a replay of finished files, no log may get ahead of another's unread records.
+        let is_replay = self.site.as_ref().is_some_and(|site| site.is_replay);
+        let lengths = multi_source::earliest(logs, is_replay);
+        self.submit_in_order(logs, lengths, now).await
     }
 
     /// Sends one request, so that the site analyzes the batches in the order in which `detect`
@@ -339,7 +295,7 @@ impl<'a> IngestClient<'a> {
                 Ok(DataResponse::MultiAppend(outcomes)) => {
                     return Ok(results_by_log(lengths, outcomes));
                 }
-                Ok(DataResponse::Retry(reason)) => AppendResult::Delayed(reason),
+                Ok(DataResponse::Retry(reason)) => self.retry_later(reason),
                 Err(reason) => AppendResult::Failed(format!("{}: {reason}", self.address())),
                 Ok(_) => continue,
             };
@@ -374,33 +330,6 @@ impl<'a> IngestClient<'a> {
         Ok(encode(&request, log.next_chunk(until))?)
     }
 
-    /// Builds the next request of each log that is due.
-    fn requests(
-        &self,
-        logs: &mut [&mut LogBuffer],
-        now: Timestamp,
-    ) -> Result<Vec<(usize, Vec<u8>)>, Error> {
-        let start_times: Vec<Option<Timestamp>> =
-            logs.iter().map(|log| log.next_time().filter(|_| log.is_ready())).collect();
-        let mut indices: Vec<usize> =
-            (0..logs.len()).filter(|index| logs[*index].is_ready()).collect();
-        indices.sort_by_key(|index| start_times[*index]);
-
-        let mut requests = Vec::new();
-        for index in indices.into_iter().take(MAX_CONCURRENT_REQUESTS) {
-            let log = &mut *logs[index];
-            // A log may get ahead of the others only by the lateness that detection tolerates.
-            let others = start_times.iter().enumerate().filter(|(other, _)| *other != index);
-            let until = others.filter_map(|(_, start)| *start).min();
-            let until = until.map(|time| time.plus_secs(LATE_SECONDS));
-            if start_times[index].zip(until).is_some_and(|(start, until)| start > until) {
-                continue;
-            }
-            requests.push((index, self.append_request(log, until, now)?));
-        }
-        Ok(requests)
-    }
-
     fn address(&self) -> &str {
         self.nodes.first().map_or("", String::as_str)
     }
@@ -415,28 +344,29 @@ impl<'a> IngestClient<'a> {
                 .map_err(|error| error.to_string())?,
             None => body,
         };
+        let body = if self.is_zone_configured {
+            encode(&DataRequest::InConfiguredZone, &body).map_err(|error| error.to_string())?
+        } else {
+            body
+        };
         // The node ID 0 accepts whichever node is at the address.
-        let send = |body| call_encoded(self.transport, address, 0, body, RESPONSE_TIMEOUT);
+        call_encoded(self.transport, address, 0, body, RESPONSE_TIMEOUT).await
+    }
 
-        if self.is_zone_configured {
-            let marked = encode(&DataRequest::InConfiguredZone, &body);
-            let response = send(marked.map_err(|error| error.to_string())?).await?;
-            // An older node refuses the mark, but takes the request without it.
-            if !matches!(response, DataResponse::Refused(_)) {
-                return Ok(response);
-            }
+    /// Classifies a node's request to retry. Without a site, another node may have another default.
+    fn retry_later(&self, reason: String) -> AppendResult {
+        match self.site {
+            Some(_) => AppendResult::Delayed(reason),
+            None => AppendResult::Failed(format!("{}: {reason}", self.address())),
         }
-        send(body).await
     }
 
     async fn append(&self, body: Vec<u8>) -> AppendResult {
         let reason = match self.call(body).await {
             Ok(DataResponse::Appended(appended)) => return AppendResult::Appended(appended),
             Ok(DataResponse::Refused(reason)) => return AppendResult::Refused(reason),
-            Ok(DataResponse::Retry(reason)) if self.site.is_some() => {
-                return AppendResult::Delayed(reason);
-            }
-            Ok(DataResponse::Retry(reason)) | Err(reason) => reason,
+            Ok(DataResponse::Retry(reason)) => return self.retry_later(reason),
+            Err(reason) => reason,
             Ok(other) => format!("unexpected response: {other:?}"),
         };
         AppendResult::Failed(format!("{}: {reason}", self.address()))

@@ -17,7 +17,7 @@ mod view;
 
 use super::*;
 use crate::protocol::message::Durability;
-use crate::recovery::ledger::ledger_key;
+use crate::recovery::ledger::{WHOLE_SOURCE, ledger_key};
 use crate::sender::{SendProgress, SingleLogSender};
 use ::coordination::clock::Replica;
 use actors::detection::models::ModelHost;
@@ -27,7 +27,7 @@ use actors::ports::{NoFaults, ThreadMode};
 use cluster::consensus::FatalHandler;
 use cluster::replication::{self, FindingQuery};
 use cluster::transport::{Credentials, Identity, MemoryConnector, TransportServer, authority};
-use domain::{EventBatch, SourceNames};
+use domain::SourceNames;
 use host::{ReadError, SystemClock};
 use models::bundle::Bundle;
 use models::calibration::Budget;
@@ -43,8 +43,11 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use view::{FakeControlLog, FakeView};
 
-/// The number of shards in test clusters, four per workload.
 const SHARDS: usize = 32;
+
+/// The workloads of the identity site, and of the site that receives all logs.
+const IDENTITY: u32 = 64;
+const SITE: u32 = 65;
 
 /// Ends a test that hangs. No test may depend on the speed of the machine.
 const HANG_TIMEOUT: Duration = Duration::from_secs(120);
@@ -86,15 +89,14 @@ struct TestCluster {
 }
 
 impl TestCluster {
-    /// Assigns workloads to the nodes round-robin.
+    /// Creates a cluster with one site, which the last node owns. The first has the identity site.
     fn new(nodes: &[(u64, &str)]) -> Self {
         let log = FakeControlLog::default();
         {
             let mut state = log.0.lock().unwrap();
             state.nodes = nodes.iter().map(|(node, region)| (*node, (*region).into())).collect();
-            state.owners = (0..SHARDS as u32 / 4)
-                .map(|workload| (workload, nodes[workload as usize % nodes.len()].0))
-                .collect();
+            state.sites = [("identity", IDENTITY), ("eu", SITE)].into();
+            state.owners = [(IDENTITY, nodes[0].0), (SITE, nodes[nodes.len() - 1].0)].into();
         }
         Self {
             net: MemoryConnector::default(),
@@ -104,6 +106,10 @@ impl TestCluster {
             acknowledged: watch::Sender::new(0),
             bundle: None,
         }
+    }
+
+    fn assign(&self, workload: u32, owner: u64) {
+        self.log.0.lock().unwrap().owners.insert(workload, owner);
     }
 
     fn transport(&self, identity: &Identity) -> Arc<Transport> {
@@ -320,14 +326,9 @@ fn expected(log: &[u8]) -> BTreeMap<String, u64> {
     let mut decoder = parsers::Decoder::new(domain::SourceId(0), options);
     decoder.push(log);
     decoder.finish();
-    let mut sums = BTreeMap::new();
-    while let Some(EventBatch { events, .. }) = decoder.flush_batch() {
-        for event in events {
-            let workload = event.entity_id().shard(SHARDS) as u32 / 4;
-            *sums.entry(ledger_key(workload, "firewall")).or_default() += 1;
-        }
-    }
-    sums
+    let batches = std::iter::from_fn(|| decoder.flush_batch());
+    let events = batches.map(|batch| batch.events.len() as u64).sum();
+    [(ledger_key(WHOLE_SOURCE, "firewall"), events)].into()
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -341,8 +342,7 @@ async fn each_event_is_analyzed_once_by_its_owner() {
     let mut sent = SendProgress::default();
     assert!(cluster.send(&log, &[1], Durability::Local, &mut sent).await);
     assert_eq!((sent.counts.events, sent.counts.quarantined), (6_000, 0));
-    assert_eq!(sent.analyzed_by.keys().copied().collect::<Vec<_>>(), [1, 2, 3]);
-    assert_eq!(sent.analyzed_by.values().sum::<u64>(), 6_000);
+    assert_eq!(sent.analyzed_by, [(3, 6_000)].into());
     // Resending everything through another node counts nothing twice.
     assert!(cluster.send(&log, &[2], Durability::Local, &mut SendProgress::default()).await);
     let mut shared = Vec::new();
@@ -366,9 +366,10 @@ async fn each_event_is_analyzed_once_by_its_owner() {
 }
 
 /// Sends a log to node 1, kills node 2 once `after` events are acknowledged, and reassigns its
-/// workloads to node 3. Returns whether the survivors account for every event.
+/// site to node 3. Returns whether the survivors account for every event.
 async fn survives(regions: [&str; 3], durability: Durability, after: u64) -> bool {
     let cluster = TestCluster::new(&[(1, regions[0]), (2, regions[1]), (3, regions[2])]);
+    cluster.assign(SITE, 2);
     let (one, two, three) =
         (cluster.start(1).await, cluster.start(2).await, cluster.start(3).await);
     let log = log(EVENTS as usize);
@@ -424,7 +425,7 @@ async fn unreplicated_verdicts_are_lost_with_their_node() {
 async fn global_acknowledgement_requires_a_remote_replica() {
     let cluster = TestCluster::new(&[(1, "eu"), (2, "us")]);
     let one = cluster.start(1).await;
-    cluster.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 1);
+    cluster.assign(SITE, 1);
     let log = log(300);
     let mut sent = SendProgress::default();
     let several_attempts = 4 * limits::APPEND_TIMEOUT;

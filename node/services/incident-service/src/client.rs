@@ -4,7 +4,7 @@
 //! refusal, as for an unknown incident.
 
 use crate::limits::{CLIENT_TIMEOUT, MAX_RECORDS_PER_MESSAGE};
-use crate::message::ListFormat;
+use crate::message::decode_list;
 use crate::{
     IncidentRequest, IncidentResponse, IncidentService, Outcome, RiskQuery, SettledKey,
     SettledPage, SettledSearch,
@@ -32,25 +32,11 @@ impl IncidentClient<'_> {
     }
 
     /// Returns all incidents, or `None` if their version is still `known`.
+    ///
+    /// It downloads the list in chunks, and starts over if the node replaces it in between.
     pub async fn list(self, known: Option<u64>) -> Result<Option<IncidentList>, rpc::Error> {
-        // An older node knows only the earlier formats.
-        for format in [ListFormat::Full, ListFormat::Annotated] {
-            match self.list_as(format, known).await {
-                Err(rpc::Error::Unsupported(_)) => {}
-                result => return result,
-            }
-        }
-        self.list_as(ListFormat::Plain, known).await
-    }
-
-    /// Downloads the list in chunks, and starts over if the node replaces it in between.
-    async fn list_as(
-        self,
-        format: ListFormat,
-        known: Option<u64>,
-    ) -> Result<Option<IncidentList>, rpc::Error> {
         for _ in 0..MAX_ATTEMPTS {
-            let mut request = format.list_request(known);
+            let mut request = IncidentRequest::List { known };
             let mut encoded = Vec::new();
             loop {
                 match self.call(request).await? {
@@ -59,11 +45,10 @@ impl IncidentClient<'_> {
                     IncidentResponse::Chunk { version, total, bytes } => {
                         encoded.extend(bytes);
                         if encoded.len() as u64 >= total {
-                            let incidents =
-                                format.decode(&encoded).map_err(rpc::Error::malformed)?;
+                            let incidents = decode_list(&encoded).map_err(rpc::Error::malformed)?;
                             return Ok(Some(IncidentList { version, incidents }));
                         }
-                        request = format.chunk_request(version, encoded.len() as u64);
+                        request = IncidentRequest::Chunk { version, offset: encoded.len() as u64 };
                     }
                     other => return Err(rpc::Error::unexpected(&other)),
                 }
@@ -79,7 +64,7 @@ impl IncidentClient<'_> {
     ) -> Result<Result<Vec<HistoryItem>, incidents::Error>, rpc::Error> {
         let mut history = Vec::new();
         loop {
-            match self.history_page(id, history.len() as u64).await? {
+            match self.call(IncidentRequest::History { id, offset: history.len() as u64 }).await? {
                 IncidentResponse::History(page) => {
                     let is_last = page.len() < MAX_RECORDS_PER_MESSAGE;
                     history.extend(page);
@@ -93,28 +78,13 @@ impl IncidentClient<'_> {
         }
     }
 
-    async fn history_page(
-        self,
-        id: IncidentId,
-        offset: u64,
-    ) -> Result<IncidentResponse, rpc::Error> {
-        match self.call(IncidentRequest::FullHistory { id, offset }).await {
-            Err(rpc::Error::Unsupported(_)) => {
-                self.call(IncidentRequest::History { id, offset }).await
-            }
-            response => response,
-        }
-    }
-
-    /// Returns the summaries in the response to `request`. An older node has settled nothing.
+    /// Returns the summaries in the response to `request`.
     async fn summaries(self, request: IncidentRequest) -> Result<Vec<IncidentRecord>, rpc::Error> {
-        match self.call(request).await {
-            Ok(IncidentResponse::Chunk { bytes, .. }) => {
-                ListFormat::Full.decode(&bytes).map_err(rpc::Error::malformed)
+        match self.call(request).await? {
+            IncidentResponse::Chunk { bytes, .. } => {
+                decode_list(&bytes).map_err(rpc::Error::malformed)
             }
-            Ok(other) => Err(rpc::Error::unexpected(&other)),
-            Err(rpc::Error::Unsupported(_)) => Ok(Vec::new()),
-            Err(error) => Err(error),
+            other => Err(rpc::Error::unexpected(&other)),
         }
     }
 
@@ -135,11 +105,9 @@ impl IncidentClient<'_> {
     }
 
     pub async fn search_settled(self, search: SettledSearch) -> Result<SettledPage, rpc::Error> {
-        match self.call(IncidentRequest::SearchSettled(search)).await {
-            Ok(IncidentResponse::SettledPage(page)) => Ok(page),
-            Ok(other) => Err(rpc::Error::unexpected(&other)),
-            Err(rpc::Error::Unsupported(_)) => Ok(SettledPage::default()),
-            Err(error) => Err(error),
+        match self.call(IncidentRequest::SearchSettled(search)).await? {
+            IncidentResponse::SettledPage(page) => Ok(page),
+            other => Err(rpc::Error::unexpected(&other)),
         }
     }
 
@@ -163,13 +131,8 @@ impl IncidentClient<'_> {
         }
     }
 
-    /// Returns the findings' steps. Those of an older node have no traces.
     pub async fn steps(self, findings: Vec<FindingId>) -> Result<Vec<Step>, rpc::Error> {
-        let response = match self.call(IncidentRequest::TracedSteps(findings.clone())).await {
-            Err(rpc::Error::Unsupported(_)) => self.call(IncidentRequest::Steps(findings)).await?,
-            response => response?,
-        };
-        response.into_steps()
+        self.call(IncidentRequest::Steps(findings)).await?.into_steps()
     }
 
     /// Opens an incident by hand, without a detection.

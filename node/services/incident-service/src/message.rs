@@ -3,6 +3,7 @@
 use crate::limits::MAX_RANKED_ENTITIES;
 use cluster::rpc::{self, Message};
 use domain::activity::Trace;
+use domain::codec::Retired;
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Severity, Text, Timestamp, codec};
 use incidents::risk::{EntityRisk, RiskIndex};
@@ -11,26 +12,15 @@ use incidents::{
     Action, AttachmentKind, CommentId, Effects, HistoryItem, IncidentId, IncidentRecord, Record,
 };
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 
 const VERSION: u8 = 1;
 
 /// A request to a node's incident service.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum IncidentRequest {
-    /// Returns the first chunk of the encoded list, unless the caller has its version.
-    List {
-        known: Option<u64>,
-    },
-    Chunk {
-        version: u64,
-        offset: u64,
-    },
-    /// Returns one page of a history.
-    History {
-        id: IncidentId,
-        offset: u64,
-    },
+    Retired1(Retired),
+    Retired2(Retired),
+    Retired3(Retired),
     /// `author` is the user that a node's API acts for. An operator acts under their own name.
     Act {
         id: IncidentId,
@@ -47,26 +37,19 @@ pub enum IncidentRequest {
         findings: Vec<FindingId>,
         after: Option<MatchKey>,
     },
-    /// Returns the distinct steps among those events, beginning with the first finding.
-    Steps(Vec<FindingId>),
-    /// Like `List` and `Chunk`, with each incident followed by its annotations.
-    AnnotatedList {
-        known: Option<u64>,
-    },
-    AnnotatedChunk {
-        version: u64,
-        offset: u64,
-    },
+    Retired4(Retired),
+    Retired5(Retired),
+    Retired6(Retired),
     /// Opens an incident for a user of a node's API.
     Open {
         title: String,
         severity: Severity,
     },
-    /// Like `AnnotatedList` and `AnnotatedChunk`, with the parties and the details too.
-    FullList {
+    /// Returns the first chunk of the encoded list, unless the caller has its version.
+    List {
         known: Option<u64>,
     },
-    FullChunk {
+    Chunk {
         version: u64,
         offset: u64,
     },
@@ -89,10 +72,10 @@ pub enum IncidentRequest {
         ids: Vec<IncidentId>,
         skip: u64,
     },
-    /// Like `Steps`, with the trace of each.
-    TracedSteps(Vec<FindingId>),
-    /// Like [`Self::History`], with every kind of activity. Nodes up to 0.3.0 reject it.
-    FullHistory {
+    /// Returns the distinct steps among this node's events, beginning with the first finding.
+    Steps(Vec<FindingId>),
+    /// Returns one page of a history.
+    History {
         id: IncidentId,
         offset: u64,
     },
@@ -126,72 +109,25 @@ pub struct SettledPage {
     pub next: Option<(IncidentId, u64)>,
 }
 
-/// The layout of an encoded list of incidents.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ListFormat {
-    /// Without annotations, as nodes and clients of release 0.2.0 expect.
-    Plain,
-    /// Without parties and details, as those of release 0.3.0 expect.
-    Annotated,
-    Full,
+/// Encodes incidents together with the parts that their own serialization skips.
+pub(crate) fn encode_list(incidents: &[IncidentRecord]) -> Result<Vec<u8>, codec::Error> {
+    let mut bytes = Vec::new();
+    for incident in incidents {
+        let IncidentRecord { annotations, summary, details, .. } = incident;
+        codec::append(&(incident, annotations, &summary.parties, details), &mut bytes)?;
+    }
+    Ok(bytes)
 }
 
-impl ListFormat {
-    pub const fn list_request(self, known: Option<u64>) -> IncidentRequest {
-        match self {
-            Self::Plain => IncidentRequest::List { known },
-            Self::Annotated => IncidentRequest::AnnotatedList { known },
-            Self::Full => IncidentRequest::FullList { known },
-        }
+pub(crate) fn decode_list(mut bytes: &[u8]) -> Result<Vec<IncidentRecord>, codec::Error> {
+    let mut incidents = Vec::new();
+    while !bytes.is_empty() {
+        let mut incident: IncidentRecord = codec::take(&mut bytes)?;
+        (incident.annotations, incident.summary.parties, incident.details) =
+            codec::take(&mut bytes)?;
+        incidents.push(incident);
     }
-
-    pub const fn chunk_request(self, version: u64, offset: u64) -> IncidentRequest {
-        match self {
-            Self::Plain => IncidentRequest::Chunk { version, offset },
-            Self::Annotated => IncidentRequest::AnnotatedChunk { version, offset },
-            Self::Full => IncidentRequest::FullChunk { version, offset },
-        }
-    }
-
-    pub fn encode(self, incidents: &[IncidentRecord]) -> Result<Vec<u8>, codec::Error> {
-        let mut bytes = Vec::new();
-        for incident in incidents {
-            codec::append(incident, &mut bytes)?;
-            if self != Self::Plain {
-                codec::append(&incident.annotations, &mut bytes)?;
-            }
-            if self == Self::Full {
-                codec::append(&(&incident.summary.parties, &incident.details), &mut bytes)?;
-            }
-        }
-        Ok(bytes)
-    }
-
-    pub fn decode(self, mut bytes: &[u8]) -> Result<Vec<IncidentRecord>, codec::Error> {
-        let mut incidents = Vec::new();
-        while !bytes.is_empty() {
-            let mut incident: IncidentRecord = codec::take(&mut bytes)?;
-            match self {
-                Self::Plain => incident.annotations.chains = legacy_chains(&incident),
-                Self::Annotated | Self::Full => incident.annotations = codec::take(&mut bytes)?,
-            }
-            if self == Self::Full {
-                (incident.summary.parties, incident.details) = codec::take(&mut bytes)?;
-            }
-            incidents.push(incident);
-        }
-        Ok(incidents)
-    }
-}
-
-/// Returns the titles of the attack chains of an incident from release 0.2.0, which sends them only
-/// in sentences. That wording can no longer change, and the title precedes any text from logs.
-fn legacy_chains(incident: &IncidentRecord) -> BTreeSet<Text> {
-    let reasons = incident.summary.escalations.iter();
-    reasons
-        .filter_map(|reason| reason.strip_prefix("Attack chain \"")?.split_once("\": "))
-        .map(|(title, _steps)| title.into())
-        .collect()
+    Ok(incidents)
 }
 
 /// A request for risk scores at a time.
@@ -237,7 +173,7 @@ pub enum IncidentResponse {
     Stored,
     Risk(Vec<EntityRisk>),
     Timeline(Vec<Match>),
-    Steps(Vec<Step>),
+    Retired(Retired),
     Opened(IncidentId),
     SettledPage(SettledPage),
     SettledDays(Vec<(i64, u64)>),
@@ -248,17 +184,16 @@ pub enum IncidentResponse {
         incidents: Vec<SettledIncident>,
         is_cut: bool,
     },
-    TracedSteps(Vec<(Step, Option<Box<Trace>>)>),
+    Steps(Vec<(Step, Option<Box<Trace>>)>),
 }
 
 impl IncidentResponse {
-    /// Returns the steps of either response that has them.
+    /// Returns the steps, each with its trace.
     pub(crate) fn into_steps(self) -> Result<Vec<Step>, rpc::Error> {
         match self {
-            Self::TracedSteps(steps) => {
+            Self::Steps(steps) => {
                 Ok(steps.into_iter().map(|(step, trace)| Step { trace, ..step }).collect())
             }
-            Self::Steps(steps) => Ok(steps),
             other => Err(rpc::Error::unexpected(&other)),
         }
     }
@@ -306,26 +241,3 @@ macro_rules! binary_message {
 }
 
 binary_message!(IncidentRequest, IncidentResponse);
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use coordination::clock::Stamp;
-    use incidents::{Derivation, Records, manual};
-    use std::collections::BTreeMap;
-
-    #[test]
-    fn list_of_an_older_node_has_its_chains() {
-        let stamp = Stamp::default();
-        let finding = manual::finding("Intrusion", Severity::High, stamp.wall).unwrap();
-        let mut list =
-            Derivation::new(&[finding], &BTreeMap::new(), Records::default(), stamp).list;
-        list.incidents[0].summary.escalations = vec![
-            r#"Attack chain "Theft": Scan by "ws1": at noon."#.into(),
-            r#"Seen on Attack chain "Forged": twice."#.into(),
-        ];
-
-        let bytes = ListFormat::Plain.encode(&list.incidents).unwrap();
-        assert_eq!(ListFormat::Plain.decode(&bytes).unwrap()[0].chains(), ["Theft"].into());
-    }
-}

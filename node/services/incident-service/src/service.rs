@@ -11,7 +11,6 @@
 
 mod adoption;
 mod matches;
-mod older_clients;
 mod progress;
 mod replication;
 mod responses;
@@ -24,7 +23,7 @@ use crate::limits::{
     CLIENT_TIMEOUT, LIST_CHUNK_BYTES, MAX_CONCURRENT_UPDATES, MAX_RECORDS_PER_MESSAGE, TICK,
     TIMELINE_PAGE_BYTES,
 };
-use crate::message::ListFormat;
+use crate::message::encode_list;
 use crate::replica::Replica;
 use crate::settled::SettledStore;
 use crate::{IncidentRequest, IncidentResponse, Outcome, RiskQuery};
@@ -36,15 +35,12 @@ use cluster::replication::{Replication, SettledFindings};
 use cluster::topology::ClusterView;
 use cluster::transport::{Caller, Permission, Resource, Transport};
 use cluster::{BoxFuture, rpc};
-use coordination::control_log::features::Feature;
-use coordination::control_log::features::FeatureLevel;
 use domain::{Severity, Text, Timestamp, lock};
 use futures_util::future::try_join_all;
 use incidents::manual::{self, MAX_TITLE_CHARS};
 use incidents::{
     Action, HistoryItem, IncidentId, IncidentRecord, Record, Snapshot, TriageStatus, Update,
 };
-use older_clients::OlderClients;
 use responses::ResponseFeed;
 use rules::RuleSet;
 use snapshots::{Latest, Tracked};
@@ -74,7 +70,6 @@ pub struct IncidentDeps {
 
 struct EncodedList {
     version: u64,
-    format: ListFormat,
     bytes: Vec<u8>,
 }
 
@@ -98,7 +93,6 @@ pub struct IncidentService {
     applied_erasures: AtomicU64,
     encoded: Mutex<VecDeque<EncodedList>>,
     responses: OnceLock<ResponseFeed>,
-    older_clients: OlderClients,
 }
 
 impl IncidentService {
@@ -112,7 +106,6 @@ impl IncidentService {
             deps,
             settled,
             recent: Mutex::default(),
-            older_clients: OlderClients::default(),
             settling_since: OnceLock::new(),
             expired_before: Mutex::default(),
             replica: Arc::new(replica),
@@ -187,33 +180,17 @@ impl IncidentService {
             .collect()
     }
 
-    /// Returns whether all members run a release that stores incidents.
-    fn is_enabled(&self) -> bool {
-        !self.deps.view.lacks(Feature::Incidents)
-    }
-
-    /// Fails while some member's release lacks tags, pinned events and chosen severities.
-    fn check_investigations(&self) -> Result<(), rpc::Error> {
-        let feature = Feature::Investigations;
-        if self.deps.view.lacks(feature) {
-            return Err(rpc::Error::rejected(format!("{feature} need all nodes to be upgraded")));
-        }
-        Ok(())
-    }
-
     /// Returns whether this is the reachable node with the lowest ID, which stores what it files.
     fn is_filer(&self) -> bool {
         let view = &self.deps.view;
-        self.is_enabled() && view.live_peers().iter().all(|peer| peer.node > view.node_id())
+        view.live_peers().iter().all(|peer| peer.node > view.node_id())
     }
 
     /// Follows the findings even while nobody reads. Returns only on an error.
     async fn keep_filing(&self) -> rpc::Error {
         loop {
             tokio::time::sleep(TICK).await;
-            if self.is_enabled()
-                && let Err(error) = self.background_snapshot().await
-            {
+            if let Err(error) = self.background_snapshot().await {
                 return error;
             }
         }
@@ -226,15 +203,6 @@ impl IncidentService {
         action: &Action,
         author: &Text,
     ) -> Result<Result<Outcome, incidents::Error>, rpc::Error> {
-        if !self.is_enabled() {
-            return Err(rpc::Error::rejected(
-                "incidents are read-only until all nodes are upgraded",
-            ));
-        }
-        if matches!(action, Action::Annotate(_)) {
-            self.check_investigations()?;
-        }
-
         let mut latest = self.latest.lock().await;
         let named = || std::iter::once(id).chain(action.other_incident());
         let settled: Vec<IncidentId> =
@@ -281,10 +249,6 @@ impl IncidentService {
         channel: Text,
         number: Text,
     ) -> Result<(), rpc::Error> {
-        // Until all nodes can decode the entry, it is left to the ticket's next update.
-        if self.deps.view.lacks(Feature::Tickets) {
-            return Ok(());
-        }
         let stamp = self.deps.findings.stamp().await;
         self.replica.write(vec![Record::ticket(id, stamp, channel, number)]).await
     }
@@ -295,7 +259,6 @@ impl IncidentService {
         title: &str,
         severity: Severity,
     ) -> Result<IncidentId, rpc::Error> {
-        self.check_investigations()?;
         let finding =
             manual::finding(title, severity, self.deps.clock.wall()).ok_or_else(|| {
                 rpc::Error::rejected(format!("a title must have 1 to {MAX_TITLE_CHARS} characters"))
@@ -309,9 +272,9 @@ impl IncidentService {
     }
 
     /// Returns a piece of an encoded list, unless newer lists have displaced it.
-    fn chunk(&self, format: ListFormat, version: u64, offset: u64) -> IncidentResponse {
+    fn chunk(&self, version: u64, offset: u64) -> IncidentResponse {
         let encoded = lock(&self.encoded);
-        let list = encoded.iter().find(|list| list.version == version && list.format == format);
+        let list = encoded.iter().find(|list| list.version == version);
         let Some(list) = list else { return IncidentResponse::Expired };
         let Some(rest) = list.bytes.get(offset as usize..) else {
             return IncidentResponse::Expired;
@@ -323,41 +286,35 @@ impl IncidentService {
 
     /// Returns the first chunk of the list, and keeps its encoding for the further ones.
     /// `known` is the version that the caller already has.
-    async fn list(
-        &self,
-        format: ListFormat,
-        known: Option<u64>,
-    ) -> Result<IncidentResponse, rpc::Error> {
+    async fn list(&self, known: Option<u64>) -> Result<IncidentResponse, rpc::Error> {
         let snapshot = self.snapshot().await?;
         let version = snapshot.list.version;
         if known == Some(version) {
             return Ok(IncidentResponse::Unchanged);
         }
-        if let chunk @ IncidentResponse::Chunk { .. } = self.chunk(format, version, 0) {
+        if let chunk @ IncidentResponse::Chunk { .. } = self.chunk(version, 0) {
             return Ok(chunk);
         }
 
-        let bytes = format.encode(&snapshot.list.incidents).map_err(rpc::Error::malformed)?;
+        let bytes = encode_list(&snapshot.list.incidents).map_err(rpc::Error::malformed)?;
         {
             let mut encoded = lock(&self.encoded);
-            encoded.push_front(EncodedList { version, format, bytes });
+            encoded.push_front(EncodedList { version, bytes });
             encoded.truncate(RETAINED_LISTS);
         }
-        Ok(self.chunk(format, version, 0))
+        Ok(self.chunk(version, 0))
     }
 
-    /// Returns one page of an incident's history, after its first `offset` items, for a client of
-    /// this feature `level`.
+    /// Returns one page of an incident's history, after its first `offset` items.
     async fn history_page(
         &self,
         id: IncidentId,
         offset: u64,
-        level: FeatureLevel,
     ) -> Result<IncidentResponse, rpc::Error> {
         let Some(history) = self.history(id).await? else {
             return Ok(IncidentResponse::Refused(incidents::Error::UnknownIncident(id)));
         };
-        let rest = history.into_iter().skip(offset as usize).map(|item| item.for_level(level));
+        let rest = history.into_iter().skip(offset as usize);
         Ok(IncidentResponse::History(rest.take(MAX_RECORDS_PER_MESSAGE).collect()))
     }
 
@@ -400,31 +357,10 @@ impl IncidentService {
         request: IncidentRequest,
     ) -> Result<IncidentResponse, rpc::Error> {
         let operator = caller.operator().map(Text::from);
-        if let Some(operator) = &operator {
-            self.older_clients.observe(operator, &request);
-        }
-
         match request {
-            IncidentRequest::List { known } => self.list(ListFormat::Plain, known).await,
-            IncidentRequest::AnnotatedList { known } => {
-                self.list(ListFormat::Annotated, known).await
-            }
-            IncidentRequest::Chunk { version, offset } => {
-                Ok(self.chunk(ListFormat::Plain, version, offset))
-            }
-            IncidentRequest::AnnotatedChunk { version, offset } => {
-                Ok(self.chunk(ListFormat::Annotated, version, offset))
-            }
-            IncidentRequest::FullList { known } => self.list(ListFormat::Full, known).await,
-            IncidentRequest::FullChunk { version, offset } => {
-                Ok(self.chunk(ListFormat::Full, version, offset))
-            }
-            IncidentRequest::History { id, offset } => {
-                self.history_page(id, offset, self.older_clients.level(operator.as_ref())).await
-            }
-            IncidentRequest::FullHistory { id, offset } => {
-                self.history_page(id, offset, FeatureLevel::CURRENT).await
-            }
+            IncidentRequest::List { known } => self.list(known).await,
+            IncidentRequest::Chunk { version, offset } => Ok(self.chunk(version, offset)),
+            IncidentRequest::History { id, offset } => self.history_page(id, offset).await,
             IncidentRequest::Act { id, action, author } => {
                 let author = operator.or(author).unwrap_or_default();
                 let outcome = self.act(id, &action, &author).await?;
@@ -437,8 +373,7 @@ impl IncidentService {
                 };
                 self.read_store(read).await.map(IncidentResponse::Timeline)
             }
-            IncidentRequest::Steps(findings) => self.respond_with_matched_steps(findings).await,
-            IncidentRequest::TracedSteps(findings) => self.respond_with_traces(findings).await,
+            IncidentRequest::Steps(findings) => self.respond_with_steps(findings).await,
             IncidentRequest::SettledList { .. }
             | IncidentRequest::SettledSummary(_)
             | IncidentRequest::SearchSettled(_)
@@ -480,16 +415,10 @@ impl rpc::Service for IncidentService {
             IncidentRequest::Timeline { .. } => Permission::Search,
             IncidentRequest::List { .. }
             | IncidentRequest::Chunk { .. }
-            | IncidentRequest::AnnotatedList { .. }
-            | IncidentRequest::AnnotatedChunk { .. }
-            | IncidentRequest::FullList { .. }
-            | IncidentRequest::FullChunk { .. }
             | IncidentRequest::History { .. }
-            | IncidentRequest::FullHistory { .. }
             | IncidentRequest::Compare(_)
             | IncidentRequest::Store(_)
             | IncidentRequest::Steps(_)
-            | IncidentRequest::TracedSteps(_)
             | IncidentRequest::SettledList { .. }
             | IncidentRequest::SettledSummary(_)
             | IncidentRequest::SearchSettled(_)
@@ -497,6 +426,12 @@ impl rpc::Service for IncidentService {
             | IncidentRequest::SettledHeads { .. }
             | IncidentRequest::FetchSettled { .. }
             | IncidentRequest::Risk(_) => Permission::Read,
+            IncidentRequest::Retired1(never)
+            | IncidentRequest::Retired2(never)
+            | IncidentRequest::Retired3(never)
+            | IncidentRequest::Retired4(never)
+            | IncidentRequest::Retired5(never)
+            | IncidentRequest::Retired6(never) => match *never {},
         }
     }
 

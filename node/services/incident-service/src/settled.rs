@@ -1,11 +1,11 @@
 //! `settled.redb`: the incidents that have closed by themselves, with their findings.
 //!
 //! Only a small *head* of each incident is in memory. The file is created when the first incident
-//! settles, which needs feature level 5. Every method blocks.
+//! settles. Every method blocks.
 
 mod tables;
 
-use crate::message::ListFormat;
+use crate::message::decode_list;
 use cluster::replication::{FindingQuery, ReplicatedFinding, SettledFindings};
 use domain::entropy::mix64;
 use domain::{FindingId, Timestamp, lock};
@@ -130,13 +130,13 @@ impl SettledStore {
         self.read(|txn| tables::incident(txn, id))
     }
 
-    /// Returns an incident as readers see it, encoded as in [`ListFormat::Full`].
+    /// Returns an incident as readers see it, encoded as a list.
     pub(crate) fn encoded_summary(&self, id: IncidentId) -> Result<Vec<u8>> {
         self.read(|txn| tables::summary(txn, id))
     }
 
     pub(crate) fn summary(&self, id: IncidentId) -> Result<Option<IncidentRecord>> {
-        let decoded = ListFormat::Full.decode(&self.encoded_summary(id)?);
+        let decoded = decode_list(&self.encoded_summary(id)?);
         Ok(decoded.map_err(tables::corrupt)?.pop())
     }
 

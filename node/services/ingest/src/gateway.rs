@@ -227,7 +227,7 @@ impl Gateway {
     }
 
     /// Returns the site of records that name none.
-    pub(crate) fn default_site(&self) -> Result<Option<Text>, Error> {
+    pub(crate) fn default_site(&self) -> Result<Text, Error> {
         Ok(self.data()?.default_site()?)
     }
 
@@ -255,7 +255,8 @@ impl Gateway {
         let lease = self.streams.lease(request.pool(), body);
         let outcome = self.process(request, &lease.position, true, on_rejection).await?;
         if outcome.not_archived.is_some() {
-            let refusal = Refusal { position: lease.position.clone(), site: self.default_site()? };
+            let refusal =
+                Refusal { position: lease.position.clone(), site: Some(self.default_site()?) };
             registers.write(&name, &refusal, REFUSAL_LIFETIME, WaitFor::All).await?;
         }
         lease.complete(outcome.end.clone());
@@ -282,7 +283,7 @@ impl Gateway {
         let earlier: Option<Receipt> = registers.read(&name).await?.pop();
         let is_first = earlier.is_none();
         let pool = request.pool();
-        let site = self.data()?.default_site()?;
+        let site = Some(self.default_site()?);
         let mut receipt = earlier.unwrap_or_else(|| Receipt {
             position: self.streams.take(pool),
             acknowledged: None,

@@ -190,7 +190,7 @@ impl<S: PolledSource> Poller<S> {
         let name = self.register("checkpoint");
         let mut stored: Stored<_> = registers.read(&name).await?.pop().unwrap_or_default();
         if stored.site.is_none() {
-            stored.site = self.deps.gateway.default_site()?;
+            stored.site = Some(self.deps.gateway.default_site()?);
             registers.write(&name, &stored, CHECKPOINT_LIFETIME, WaitFor::Majority).await?;
         }
         self.reading = Some(stored);

@@ -33,7 +33,7 @@ pub struct NodeDiagnostics {
     pub dependencies: Vec<Dependency>,
     /// The fields that events lack, for each source that the node receives.
     pub missing_fields: Vec<MissingSourceField>,
-    /// The ongoing changes in the content of those sources. Nodes up to 0.3.0 omit them.
+    /// The ongoing changes in the content of those sources.
     #[serde(default)]
     pub data_quality: Vec<DataQualityIssue>,
     /// Only for the default tenant, because all tenants share the process.

@@ -86,7 +86,7 @@ impl ChannelSpec {
             _ => None,
         };
         let for_quotes = self.quote_commands.then_some(Feature::QuotedCommands);
-        [for_events, for_quotes, self.filter.required_feature()].into_iter().flatten()
+        for_events.into_iter().chain(for_quotes)
     }
 
     /// Refuses a channel that reaches the node's files or networks, unless its tenant may.

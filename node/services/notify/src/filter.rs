@@ -2,7 +2,6 @@
 
 use crate::settings_error::SettingsError;
 use cluster::replication::ReplicatedFinding;
-use coordination::features::Feature;
 use domain::context::Selector;
 use domain::entity::Entity;
 use domain::{Filings, FindingClass, FindingId, Host, Severity, Text, Timestamp};
@@ -92,14 +91,6 @@ impl ChannelFilter {
     pub(crate) fn check_meaning(&self) -> Result<(), SettingsError> {
         let text = self.query.as_deref().unwrap_or_default();
         Query::check_meaning(text).map_err(SettingsError::Query)
-    }
-
-    /// Returns the feature without which a member would misread the filter.
-    pub(crate) fn required_feature(&self) -> Option<Feature> {
-        // The field `source_country` is as recent as channels for incidents.
-        let search = self.search(Timestamp::default());
-        let is_recent = self.incidents || search.is_ok_and(|query| query.uses_source_country());
-        is_recent.then_some(Feature::IncidentChannels)
     }
 
     /// Returns whether the filter only names hosts and accounts, as that of risk levels must.
@@ -266,18 +257,6 @@ mod tests {
     use super::*;
     use crate::tests::record;
     use domain::terms::{TermKind, TermRank};
-
-    #[test]
-    fn search_by_source_country_needs_level_4() {
-        let level = |query: &str| {
-            let filter = ChannelFilter { query: Some(query.into()), ..ChannelFilter::default() };
-            filter.required_feature().map(|feature| feature.level().to_string())
-        };
-        for query in ["source_country:DE", "source_country:*", "class:scan OR -source_country:us"] {
-            assert_eq!(level(query).as_deref(), Some("4"), "{query}");
-        }
-        assert_eq!(level("country:DE"), None);
-    }
 
     #[test]
     fn active_hours_use_their_utc_offset() {

@@ -36,15 +36,6 @@ pub fn subject(
     name: &str,
     observed: &BTreeSet<String>,
 ) -> std::result::Result<Subject, erasure::NameError> {
-    subject_within(name, observed, erasure::MAX_PROFILE_KEYS)
-}
-
-/// Like [`subject`], with at most `limit` keys.
-pub fn subject_within(
-    name: &str,
-    observed: &BTreeSet<String>,
-    limit: usize,
-) -> std::result::Result<Subject, erasure::NameError> {
     let name = name.trim();
     let parsers = Parsers::default();
     let products = products_with_profiles(&parsers);
@@ -61,7 +52,7 @@ pub fn subject_within(
     let common = spellings.iter().flat_map(|spelling| profile_keys(spelling, []));
     let by_product =
         spellings.iter().flat_map(|spelling| profile_keys(spelling, products.iter().copied()));
-    Ok(Subject::new(name)?.with_profiles_up_to(common.chain(by_product), limit))
+    Ok(Subject::new(name)?.with_profiles(common.chain(by_product)))
 }
 
 /// Returns the products at which an account can have a profile: those that log API calls or

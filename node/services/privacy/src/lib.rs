@@ -13,7 +13,7 @@ mod retention;
 mod service;
 mod times;
 
-pub use export::{Preview, subject, subject_within};
+pub use export::{Preview, subject};
 pub use node_data::NodeData;
 pub use retention::{InvalidRetention, RetentionConfig, RetentionRule};
 pub use service::{

@@ -93,7 +93,6 @@ pub struct ResponseConfig {
     /// The shell steps that treat any text as data, and so take it without approval.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub safe_for_text: Vec<StepName>,
-    /// Release 0.2.0 rejects the table, even an empty one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub regions: Option<Regions>,
     /// The TLS settings of actuators and other HTTP targets, by `HOST:PORT` or `HOST`.
@@ -124,7 +123,7 @@ pub enum Subscription {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct AutomaticRule {
-    /// Findings by default. Release 0.2.0 rejects the key, whatever its value.
+    /// Findings by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on: Option<Subscription>,
     /// Name of the playbook, whose active version is run, or [`BEST`].
@@ -247,22 +246,6 @@ impl ResponseConfig {
         let undeclared: BTreeSet<&Id> =
             steps.clone().filter(|(_, is_safe)| !is_safe).map(|(id, _)| id).collect();
         steps.map(|(id, _)| id).filter(|id| !undeclared.contains(id)).cloned().collect()
-    }
-
-    /// Returns a setting that release 0.3.0 would reject, if there is one.
-    pub(crate) fn newest_setting(&self) -> Option<&'static str> {
-        let has_credentials = |actuator: &Actuator| match actuator {
-            Actuator::Aws(aws) => aws.credentials.is_some(),
-            Actuator::AwsIam(iam) => iam.credentials.is_some(),
-            _ => false,
-        };
-        let settings = [
-            ("`credentials`", self.site.actuators.values().any(has_credentials)),
-            ("[[safe_for_text]]", !self.safe_for_text.is_empty()),
-            ("[site.programs]", !self.site.programs.is_empty()),
-            ("`automatic_runs_per_hour`", self.automatic_runs_per_hour.is_some()),
-        ];
-        settings.into_iter().find_map(|(name, is_used)| is_used.then_some(name))
     }
 
     pub(crate) fn local_actuators(&self, region: &str) -> Option<&LocalActuators> {

@@ -22,7 +22,6 @@ use super::stored::{Detachment, Error, RunMetadata, StoredRun};
 use super::{RETRY_DELAY, ResponseService};
 use cluster::rpc;
 use coordination::control_log::ControlLog;
-use coordination::features::Feature;
 use domain::{Text, lock};
 use pipeline::adapters::documents::DocumentRejection;
 use response::actions::confinement::{LocalActuators, check_playbook};
@@ -201,11 +200,6 @@ impl ResponseService {
     /// Checks the `[regions]` of a new configuration against the cluster. A misspelled region
     /// would otherwise show only when it fails to act.
     pub(super) fn check_regions(&self, regions: &Regions) -> Result<(), DocumentRejection> {
-        if !self.deps.control_log.supports(Feature::DetachedRuns) {
-            let setting = "`detached` or [regions]".into();
-            return Err(DocumentRejection::SettingNeedsUpgrade { setting });
-        }
-
         for region in regions.keys() {
             let has_node = |log: &ControlLog| {
                 log.nodes().members().values().any(|node| node.region.as_str() == region)

@@ -74,9 +74,7 @@ use cluster::member::ControlLogReader;
 use cluster::replication::{ReplicatedFinding, Replication};
 use cluster::topology::ClusterView;
 use config::ResponseConfig;
-use config::{AutomaticRule, BEST};
 use coordination::control_log::{ControlLog, Hash, RESPONSES_STOPPED_FLAG, RunRecord};
-use coordination::features::Feature;
 use detached::RunSpool;
 use domain::{Example, FindingId, Text, lock};
 use incident_service::IncidentService;
@@ -88,7 +86,6 @@ use optimizer::{Optimizer, OptimizerMessage};
 use pipeline::adapters::documents::{DocumentOwner, DocumentRejection, RESPONSE_CONFIG};
 use progress::ResponseProgress;
 use protection::Resolutions;
-use response::actions::Actuator;
 use runs::RunManager;
 use selector::{Selector, SelectorMessage};
 use std::collections::BTreeMap;
@@ -284,27 +281,12 @@ impl observability::Reporter for ResponseService {
     }
 }
 
-/// Returns the feature without which a node cannot read a configuration that has this actuator.
-const fn required_feature(actuator: &Actuator) -> Option<Feature> {
-    match actuator {
-        Actuator::Nftables(_)
-        | Actuator::Crowdsec(_)
-        | Actuator::Accounts(_)
-        | Actuator::Aws(_) => None,
-        Actuator::AwsIam(_)
-        | Actuator::Entra(_)
-        | Actuator::Okta(_)
-        | Actuator::ActiveDirectory(_) => Some(Feature::AccountContainment),
-    }
-}
-
 impl DocumentOwner for ResponseService {
     fn owns(&self, name: &str) -> bool {
         name == RESPONSE_CONFIG
     }
 
-    /// Validates a new configuration before it is committed. Every member will read it, so it may
-    /// only use settings that all of them support.
+    /// Validates a new configuration before it is committed.
     fn prepare<'a>(
         self: Arc<Self>,
         _: &'a str,
@@ -313,53 +295,7 @@ impl DocumentOwner for ResponseService {
         Box::pin(async move {
             let config = ResponseConfig::parse(text).map_err(DocumentRejection::invalid)?;
             config.check_queries().map_err(DocumentRejection::invalid)?;
-            if let Some(setting) = config.newest_setting()
-                && !self.deps.control_log.supports(Feature::ResponseSettings)
-            {
-                return Err(DocumentRejection::SettingNeedsUpgrade { setting: setting.into() });
-            }
-
-            let ResponseConfig { automatic: rules, site, tls, regions, .. } = config;
-            if !tls.is_empty() && !self.deps.control_log.supports(Feature::Integrations) {
-                return Err(DocumentRejection::SettingNeedsUpgrade { setting: "[tls]".into() });
-            }
-
-            for (name, actuator) in &site.actuators {
-                if required_feature(actuator)
-                    .is_some_and(|feature| !self.deps.control_log.supports(feature))
-                {
-                    let setting = format!("integration {name}");
-                    return Err(DocumentRejection::SettingNeedsUpgrade { setting });
-                }
-            }
-
-            if regions.is_some() || rules.iter().any(|rule| rule.detached.is_some()) {
-                self.check_regions(&regions.unwrap_or_default())?;
-            }
-
-            // Rules on incidents rely on the runs that the incidents' histories record.
-            if rules.iter().any(|rule| rule.on.is_some())
-                && !self.deps.control_log.supports(Feature::Investigations)
-            {
-                let setting = "`on` in [[automatic]]".into();
-                return Err(DocumentRejection::SettingNeedsUpgrade { setting });
-            }
-
-            // A rule starts a playbook for the findings that it matches. `playbook = "best"` leaves
-            // the choice to the selector, unless a playbook has that name.
-            let is_keyword =
-                !self.active_playbooks().await.iter().any(|active| active.name == BEST);
-            let uses_selector = |rule: &AutomaticRule| {
-                rule.min_success.is_some() || (is_keyword && rule.names_best())
-            };
-            // An older node would reject the whole document, or find no such playbook.
-            if rules.iter().any(uses_selector)
-                && !self.deps.control_log.supports(Feature::BestPlaybook)
-            {
-                let setting = format!("playbook = \"{BEST}\"");
-                return Err(DocumentRejection::SettingNeedsUpgrade { setting });
-            }
-            Ok(())
+            config.regions.map_or(Ok(()), |regions| self.check_regions(&regions))
         })
     }
 }

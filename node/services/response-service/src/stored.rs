@@ -74,8 +74,7 @@ pub struct StoredRun {
     /// Whether the run needs approval only because its evidence is untrusted; for display.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_held_as_untrusted: bool,
-    /// The latest answers, for display only. Older releases ignore this key, and drop it when they
-    /// update the run.
+    /// The latest answers, for display only.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub decisions: Vec<RunDecision>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -14,9 +14,6 @@ use std::path::{Path, PathBuf};
 /// File format version. A release that supports only an older version must not modify the file.
 const FORMAT_VERSION: u32 = 2;
 
-/// The version of a file without edits, which older releases can still use.
-const UNEDITED_FORMAT_VERSION: u32 = 1;
-
 /// Precedes the location in the license of a source that was added without one.
 const STATED_BY: &str = "as stated by ";
 
@@ -196,7 +193,7 @@ impl RuleStore {
     }
 
     pub fn into_json(mut self) -> Vec<u8> {
-        self.format = if self.edits.is_empty() { UNEDITED_FORMAT_VERSION } else { FORMAT_VERSION };
+        self.format = FORMAT_VERSION;
         // Maps with string keys always serialize.
         serde_json::to_vec(&self).unwrap_or_default()
     }

@@ -10,7 +10,6 @@ use cluster::member::ControlLogReader;
 use cluster::replication::{self, ReplicatedFinding, Replication};
 use cluster::topology::ClusterView;
 use coordination::control_log::Hash;
-use coordination::control_log::features::Feature;
 use coordination::findings::TriageStatus;
 use domain::entity::hash_bytes;
 use domain::limits::MAX_FINDING_EXAMPLES;
@@ -73,10 +72,6 @@ impl EdgeHub {
             self.findings.upgrade().zip(self.store.upgrade()).ok_or(Error::Stopped)?;
         let Attributed { records, closed } = attribute(edge, &mut reported, &findings);
         let ids: Vec<_> = records.iter().map(|record| record.id).collect();
-        if self.view.lacks(Feature::Observations) {
-            let filings = reported.iter_mut().filter_map(|finding| finding.filing.as_mut());
-            filings.for_each(|filing| filing.terms.remove_observations());
-        }
         // Store the evidence before the records, which may trigger a notification that needs it.
         let writer = Arc::clone(&store);
         let stored = spawn_blocking(move || store_evidence(&writer, reported)).await;

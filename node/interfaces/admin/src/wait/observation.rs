@@ -13,8 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The answers of one node.
 pub(super) struct NodeObservation {
     pub status: NodeStatus,
-    /// `None` for an older release, of which only the control log and the findings are known.
-    pub progress: Option<NodeProgress>,
+    pub progress: NodeProgress,
 }
 
 /// The state on which the nodes of a settled cluster agree.
@@ -24,8 +23,6 @@ pub struct SettledState {
     pub nodes: Vec<String>,
     /// The members that did not take part.
     pub unreachable: Vec<String>,
-    /// The nodes of an older release, whose queues and incidents could not be checked.
-    pub partly_checked: Vec<String>,
     /// Whether the nodes include a majority of the voters.
     pub quorum: bool,
     /// The index of the last applied entry of the control log.
@@ -86,9 +83,8 @@ impl Observation {
             return Err(reasons);
         }
         Ok(SettledState {
-            nodes: self.names(|_| true),
+            nodes: self.reachable.iter().map(|node| node.status.name.clone()).collect(),
             unreachable,
-            partly_checked: self.names(|node| node.progress.is_none()),
             quorum,
             applied: newest.applied,
             findings: newest.threats.records,
@@ -97,13 +93,8 @@ impl Observation {
         })
     }
 
-    fn names(&self, is_included: impl Fn(&NodeObservation) -> bool) -> Vec<String> {
-        let included = self.reachable.iter().filter(|node| is_included(node));
-        included.map(|node| node.status.name.clone()).collect()
-    }
-
     fn progress(&self) -> impl Iterator<Item = &NodeProgress> {
-        self.reachable.iter().filter_map(|node| node.progress.as_ref())
+        self.reachable.iter().map(|node| &node.progress)
     }
 
     /// Returns the names of the members that did not respond, and adds a reason for each that must
@@ -120,8 +111,7 @@ impl Observation {
             if self.reachable.iter().any(|node| node.status.id == *id) {
                 // Peers send nothing to a node that they consider dead, and give it no work.
                 let misses_it = |peer: &NodeObservation| {
-                    let live_peers = peer.progress.as_ref().map(|progress| &progress.live_peers);
-                    peer.status.id != *id && live_peers.is_some_and(|live| !live.contains(id))
+                    peer.status.id != *id && !peer.progress.live_peers.contains(id)
                 };
                 if !member.admitted || self.reachable.iter().any(misses_it) {
                     reasons.push(format!("{name} is joining, or some peers do not hear from it"));
@@ -155,10 +145,6 @@ impl Observation {
     /// Checks that every workload has an owner with a lease. The work of an unowned one is in no
     /// node's queue, so empty queues alone would not reveal it.
     fn check_leases(&self, reasons: &mut Vec<String>) {
-        // The leases of an older release are unknown.
-        if self.reachable.iter().any(|node| node.progress.is_none()) {
-            return;
-        }
         let leased: BTreeSet<u32> =
             self.progress().flat_map(|progress| &progress.leases).copied().collect();
         let placeable = self.progress().flat_map(|progress| &progress.placeable);
@@ -188,8 +174,7 @@ impl NodeObservation {
     /// Returns what the node has yet to do, given the highest index that any node has applied.
     fn unfinished_work(&self, newest_applied: u64, has_quorum: bool) -> Vec<String> {
         let NodeStatus { applied, last_log, threats, .. } = &self.status;
-        let mut backlog =
-            self.progress.as_ref().map(|progress| progress.backlog.clone()).unwrap_or_default();
+        let mut backlog = self.progress.backlog.clone();
 
         // Without a quorum, the entries at the end of the log cannot be committed.
         let target = if has_quorum { newest_applied.max(*last_log) } else { newest_applied };

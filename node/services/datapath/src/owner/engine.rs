@@ -5,10 +5,8 @@
 //! before it committed. The ledger records the analyzed ranges of each source by *slice*, which
 //! names the subset of its events that one owner gets.
 //!
-//! Events normally belong to a site, which is a request's *target*. Until all members support
-//! sites, they are *routed by entity* instead: a hash of the entity selects a workload, which is
-//! then also the slice. A node *claims* a workload by loading its entity state, and admits its
-//! events only afterwards. The *identity site* counts logons across all sites.
+//! A request's *target* is the site of its events. A node *claims* a workload by loading its entity
+//! state, and admits its events only afterwards.
 
 mod dedup;
 mod entity_state;
@@ -48,7 +46,6 @@ use cluster::replication::Replication;
 use cluster::topology::ClusterView;
 use cluster::trace::TraceContext;
 use cluster::transport::Transport;
-use coordination::features::Feature;
 use domain::batch::merge_time;
 use domain::{SiteId, SourceId, SourceNames, Text, lock};
 use entity_state::LoadedState;
@@ -72,8 +69,7 @@ use tokio::time::{Interval, MissedTickBehavior, interval};
 /// A request to analyze events that this node owns.
 #[derive(Debug)]
 pub struct AnalyzeRequest {
-    /// The site of the events, or `None` if they were routed by entity.
-    pub work: Option<Assignment>,
+    pub work: Assignment,
     pub durability: Durability,
     /// The events, by source. Each share becomes one job.
     pub shares: Vec<Share>,
@@ -210,7 +206,7 @@ impl Engine {
     /// Submits events for analysis, waiting while the queue is full.
     pub fn submit(
         &self,
-        work: Option<Assignment>,
+        work: Assignment,
         durability: Durability,
         shares: Vec<Share>,
     ) -> BoxFuture<'_, Admission> {
@@ -219,10 +215,8 @@ impl Engine {
             let (reply, response) = oneshot::channel();
             let origin =
                 JobOrigin { received_at: self.clock.now(), trace: TraceContext::current() };
-            let is_high = work.as_ref().is_some_and(|work| work.target.priority == Priority::High);
-            if let Some(work) = &work {
-                lock(&self.progress).arrivals.insert(work.target.workload, origin.received_at);
-            }
+            let is_high = work.target.priority == Priority::High;
+            lock(&self.progress).arrivals.insert(work.target.workload, origin.received_at);
             let request = AnalyzeRequest { work, durability, shares, origin, reply };
 
             self.high_priority_total.fetch_add(u64::from(is_high), Ordering::Relaxed);
@@ -235,18 +229,9 @@ impl Engine {
     }
 }
 
-/// The ledger slice of each event, by batch.
-type Slices = Vec<Vec<u32>>;
-
-/// A share whose events this node may analyze.
-struct AdmittedShare {
-    id: SourceId,
-    slices: Slices,
-}
-
 /// The settings that the jobs of one request have in common.
 struct AdmittedRequest<'a> {
-    work: Option<&'a Assignment>,
+    work: &'a Assignment,
     durability: Durability,
     origin: JobOrigin,
     /// Whether the request has several sources.
@@ -254,23 +239,16 @@ struct AdmittedRequest<'a> {
 }
 
 impl AdmittedRequest<'_> {
-    /// A site's ID is its workload. Events that were routed by entity have the site 0.
-    fn site(&self) -> SiteId {
-        SiteId(self.work.map_or(0, |work| work.target.workload as u16))
-    }
-
-    fn is_replay(&self) -> bool {
-        self.work.is_some_and(|work| work.target.is_replay)
+    /// A site's ID is its workload.
+    const fn site(&self) -> SiteId {
+        SiteId(self.work.target.workload as u16)
     }
 }
 
 /// Takes a request's copies, by source. A source with only copies gets an empty share, whose job
 /// completes once their findings are stored.
-fn take_copies(
-    work: Option<&mut Assignment>,
-    shares: &mut Vec<Share>,
-) -> BTreeMap<Text, Vec<CopiedBatch>> {
-    let logs = work.and_then(|work| work.copies.take()).unwrap_or_default();
+fn take_copies(work: &mut Assignment, shares: &mut Vec<Share>) -> BTreeMap<Text, Vec<CopiedBatch>> {
+    let logs = work.copies.take().unwrap_or_default();
     for log in &logs {
         if shares.iter().all(|(source, _)| *source != log.source) {
             shares.push((log.source.clone(), Vec::new()));
@@ -322,7 +300,7 @@ struct DispatchLoop {
     /// The last job covered by a barrier.
     closed: u64,
     /// The checkpoints that are being fetched and read, while other sites continue.
-    loading: JoinSet<Result<Vec<LoadedState>, Error>>,
+    loading: JoinSet<Result<LoadedState, Error>>,
     /// The workloads in `loading`.
     requested: BTreeSet<u32>,
     /// The epoch of each workload for which this process has last loaded its state.
@@ -411,12 +389,11 @@ impl DispatchLoop {
     /// Turns each share of a request into a job, and dispatches the events that are new.
     async fn handle_request(&mut self, request: AnalyzeRequest) -> Result<(), Error> {
         let AnalyzeRequest { mut work, durability, mut shares, origin, reply } = request;
-        let division = work.as_ref().and_then(Assignment::passing_division);
-        let mut copies = take_copies(work.as_mut(), &mut shares);
+        let division = work.passing_division();
+        let mut copies = take_copies(&mut work, &mut shares);
 
-        let target = work.as_ref().map(|work| work.target);
         // The work proceeds even if the caller has gone away.
-        let Some(admitted) = self.admit(target, durability, &shares).await? else {
+        let Some(ids) = self.admit(work.target, durability, &shares).await? else {
             let _gone = reply.send(Admission::NotOwner);
             return Ok(());
         };
@@ -424,18 +401,18 @@ impl DispatchLoop {
         // No barrier may be sent from here until all events of these jobs are dispatched, because
         // it would complete the jobs without them.
         let is_merged = shares.len() > 1;
-        let request = AdmittedRequest { work: work.as_ref(), durability, origin, is_merged };
+        let request = AdmittedRequest { work: &work, durability, origin, is_merged };
         let mut pending = Vec::new();
         let mut queues = Vec::new();
-        for (share, admitted) in shares.into_iter().zip(admitted) {
+        for (share, id) in shares.into_iter().zip(ids) {
             let (source, _) = &share;
             let copies = copies.remove(source).unwrap_or_default();
-            pending.push(self.start_job(&request, share, admitted, copies, &mut queues).await?);
+            pending.push(self.start_job(&request, share, id, copies, &mut queues).await?);
         }
 
         let _gone = reply.send(Admission::Accepted(pending));
         self.dispatcher.set_division(request.site(), division);
-        self.dispatch(request.site(), request.is_replay(), queues).await;
+        self.dispatch(request.site(), work.target.is_replay, queues).await;
         Ok(())
     }
 
@@ -445,25 +422,23 @@ impl DispatchLoop {
         &mut self,
         request: &AdmittedRequest<'_>,
         (source, mut batches): Share,
-        AdmittedShare { id, slices }: AdmittedShare,
+        id: SourceId,
         mut copies: Vec<CopiedBatch>,
         queues: &mut Vec<SourceQueue>,
     ) -> Result<oneshot::Receiver<Result<(), String>>, Error> {
         let &AdmittedRequest { work, durability, origin, is_merged } = request;
         let site = request.site();
         let range = source_range(&batches);
-        if let Some(work) = work.filter(|work| work.layout().is_some_and(Layout::is_linked)) {
+        if work.layout().is_some_and(Layout::is_linked) {
             self.remove_duplicate_copies(work.target, &source, range.end, &mut copies)?;
         }
 
         // `scope` tells findings how to count this range. `earlier` holds the results of retried
         // events, which are replicated again because that may be what failed.
-        let scope = match work {
-            Some(work) if !batches.is_empty() => self.count_scope(work, &source, &range)?,
-            _ => None,
-        };
-        let (earlier, mut slices) =
-            self.remove_duplicates(site, &source, &range, durability, &mut batches, slices)?;
+        let scope =
+            if batches.is_empty() { None } else { self.count_scope(work, &source, &range)? };
+        let earlier =
+            self.remove_duplicates(work.target, &source, &range, durability, &mut batches)?;
 
         let (reply, done) = oneshot::channel();
         if batches.is_empty() && copies.is_empty() {
@@ -473,11 +448,11 @@ impl DispatchLoop {
         }
 
         // The sender of a replay has sorted its files as `detect` does.
-        if !request.is_replay() {
-            ordering::sort(&mut batches, &mut slices, is_merged || !copies.is_empty());
+        if !work.target.is_replay {
+            ordering::sort(&mut batches, is_merged || !copies.is_empty());
             copies.sort_by_cached_key(|batch| merge_time(&batch.events));
         }
-        let events = self.count_slices(&batches, slices);
+        let events = self.count_slices(&batches, work.target.slice);
         // The events of a sorted stream are counted by their offsets in the stream, but are
         // analyzed with those in the original log.
         if sorted::is_sorted_stream(&source) {
@@ -487,16 +462,15 @@ impl DispatchLoop {
         queues.push(own_queue(site, id, batches));
         queues.push(copies_queue(site, id, &source, copies));
 
-        let part = work.and_then(|work| work.part.as_ref());
         self.register(Job {
             site,
             source,
             id,
             range,
             events,
-            slice: work.map(|work| work.target.slice),
+            slice: work.target.slice,
             scope,
-            _layout: part.map(|(layout, _)| Arc::clone(layout)),
+            _layout: work.part.as_ref().map(|(layout, _)| Arc::clone(layout)),
             has_copies,
             durability,
             copies: earlier,
@@ -525,15 +499,12 @@ impl DispatchLoop {
             self.live_until = now + LIVE_PRIORITY;
         }
         self.dispatcher.wait_for_models = now >= self.live_until;
-        self.dispatcher.cross_shard.tracks_known_values =
-            !self.deps.view.lacks(Feature::KnownValues);
 
         for queued in merge_by_time(queues, QueuedBatch::merge_time) {
             match queued {
                 QueuedBatch::Own(batch, global) => {
                     self.load.record(site, batch.events.len());
                     self.samples.record(site, &batch.events);
-                    let batch = self.without_unknown_classes(batch);
                     self.dispatcher.dispatch_with(batch, &global).await;
                 }
                 QueuedBatch::Copies(batch, matches) => {
@@ -545,64 +516,45 @@ impl DispatchLoop {
         self.busy_sites.record(site, self.jobs, is_replay, self.deps.pipeline.clock.now());
     }
 
-    /// Returns the slice in which findings count each event, and its offset. A site's events count
-    /// in the slice that routing by entity would have given them. Otherwise an event that is sent
-    /// before and after the upgrade to sites would be in two counters.
-    fn count_slices(&self, batches: &[OwnerBatch], slices: Slices) -> Vec<Vec<CountedEvent>> {
+    /// Returns the slice in which findings count each event, and its offset. Stored counters are
+    /// keyed by the slice of the entity, unless the event belongs to a division.
+    fn count_slices(&self, batches: &[OwnerBatch], slice: u32) -> Vec<Vec<CountedEvent>> {
         let shards = self.deps.view.shards();
-        let counted = |(event, slice): (&domain::Event, u32)| CountedEvent {
+        let counted = |event: &domain::Event| CountedEvent {
             slice: if slice == WHOLE_SOURCE { entity_slice(event, shards) } else { slice },
             offset: event.position.offset,
         };
-        batches
-            .iter()
-            .zip(slices)
-            .map(|(batch, slices)| batch.events.iter().zip(slices).map(counted).collect())
-            .collect()
+        batches.iter().map(|batch| batch.events.iter().map(counted).collect()).collect()
     }
 
-    /// Waits for the preconditions of analyzing `shares`. Returns each source's ID and the slices
-    /// of its events, or `None` unless this node owns all of them and has their state.
+    /// Waits for the preconditions of analyzing `shares`. Returns each source's ID, or `None`
+    /// unless this node owns the target and has its state.
     async fn admit(
         &mut self,
-        target: Option<SiteTarget>,
+        target: SiteTarget,
         durability: Durability,
         shares: &[Share],
-    ) -> Result<Option<Vec<AdmittedShare>>, Error> {
-        let mut admitted = Vec::new();
+    ) -> Result<Option<Vec<SourceId>>, Error> {
+        let mut ids = Vec::new();
         for (source, batches) in shares {
             if self.open.contains(source) {
                 self.send_barrier().await;
             }
-            let id = self.source_id(source).await;
-            let slices = match target {
-                Some(target) => Some(
-                    batches.iter().map(|batch| vec![target.slice; batch.events.len()]).collect(),
-                ),
-                None => self.workloads(batches),
-            };
-            let Some(slices) = slices else { return Ok(None) };
+            ids.push(self.source_id(source).await);
 
-            if durability > Durability::Local && self.is_in_flight(source, batches, &slices)? {
+            if durability > Durability::Local && self.is_in_flight(source, target.slice, batches)? {
                 // A retry must replicate the first attempt's verdicts, so wait until they exist.
                 let last = self.sources.get(source).map_or(0, |source| source.job);
                 self.send_barrier().await;
                 self.deps.writer.wait_recorded(last).await;
             }
-            admitted.push(AdmittedShare { id, slices });
         }
 
         self.claim();
-        let epochs = self.deps.view.analysis_epochs();
         // The state must have been loaded for the epoch in which this node owns the workload.
-        let is_ready = |workload: &u32| {
-            epochs.contains_key(workload) && epochs.get(workload) == self.owned.get(workload)
-        };
-        let is_owner = match target {
-            Some(target) => is_ready(&target.workload),
-            None => admitted.iter().flat_map(|share| &share.slices).flatten().all(is_ready),
-        };
-        Ok(is_owner.then_some(admitted))
+        let epoch = self.deps.view.analysis_epochs().get(&target.workload).copied();
+        let is_ready = epoch.is_some() && epoch.as_ref() == self.owned.get(&target.workload);
+        Ok(is_ready.then_some(ids))
     }
 
     /// Returns the local ID of a source, registering the source if necessary.
@@ -626,16 +578,5 @@ impl DispatchLoop {
         let source = SourceState { id, job: self.jobs, ..SourceState::default() };
         self.sources.insert(name.clone(), source);
         id
-    }
-
-    /// Returns the workload of each event's entity, or `None` if one belongs to another node.
-    fn workloads(&self, batches: &[OwnerBatch]) -> Option<Slices> {
-        let owners = self.deps.view.owners();
-        let me = self.deps.view.node_id();
-        let workload = |event: &domain::Event| {
-            let owner = owners[event.entity_id().shard(owners.len())].as_ref();
-            owner.filter(|owner| owner.node == me).map(|owner| owner.workload)
-        };
-        batches.iter().map(|batch| batch.events.iter().map(workload).collect()).collect()
     }
 }

@@ -28,9 +28,9 @@ fn is_movable(event: &Event) -> bool {
     !matches!(event.class(), Flow | Http | Dns | Tls | File | Anomaly)
 }
 
-/// Sorts one source's events, and `slices` with them. If `is_merged` is set, the batches also
+/// Sorts one source's events. If `is_merged` is set, the batches also
 /// become short enough to be interleaved with those of other sources.
-pub fn sort(batches: &mut Vec<OwnerBatch>, slices: &mut Vec<Vec<u32>>, is_merged: bool) {
+pub fn sort(batches: &mut Vec<OwnerBatch>, is_merged: bool) {
     let mut slots = Vec::new();
     let mut movable = Vec::new();
     for (batch, OwnerBatch { events, .. }) in batches.iter().enumerate() {
@@ -56,8 +56,6 @@ pub fn sort(batches: &mut Vec<OwnerBatch>, slices: &mut Vec<Vec<u32>>, is_merged
     let periods = slots.chunk_by(|a, b| period(a) == period(b));
     let groups: Vec<&[Slot]> = periods.flat_map(|run| run.chunks(MAX_BATCH_EVENTS)).collect();
 
-    let slice_of = |slot: &Slot| slices[slot.batch][slot.row];
-    *slices = groups.iter().map(|group| group.iter().map(slice_of).collect()).collect();
     *batches = regroup(std::mem::take(batches), &groups);
 }
 

@@ -39,10 +39,10 @@ pub struct SiteOwner {
 }
 
 impl SiteOwner {
-    /// Analyzes events of a site or, without a `target`, events that were routed by entity.
+    /// Analyzes events of a site.
     pub async fn analyze(
         &self,
-        target: Option<SiteTarget>,
+        target: SiteTarget,
         durability: Durability,
         shares: Vec<Share>,
     ) -> DataResponse {
@@ -61,8 +61,7 @@ impl SiteOwner {
         let range_of = |(source, batches): &Share| (source.clone(), source_range(batches));
         let ranges = shares.iter().map(range_of).collect();
 
-        let response =
-            self.submit_traced(Some(target), durability, shares, Some(copies), None).await;
+        let response = self.submit_traced(target, durability, shares, Some(copies), None).await;
         match (response, Layout::parse_slice(target.slice)) {
             (DataResponse::Analyzed, Some((_, 1..))) => {
                 let passed = &self.peer_ledgers.copies.writer.passed;
@@ -80,12 +79,12 @@ impl SiteOwner {
         shares: Vec<Share>,
         next: oneshot::Sender<()>,
     ) -> DataResponse {
-        self.submit_traced(Some(target), Durability::Local, shares, None, Some(next)).await
+        self.submit_traced(target, Durability::Local, shares, None, Some(next)).await
     }
 
     async fn submit_traced(
         &self,
-        target: Option<SiteTarget>,
+        target: SiteTarget,
         durability: Durability,
         shares: Vec<Share>,
         copies: Option<Vec<CopiedLog>>,
@@ -106,15 +105,12 @@ impl SiteOwner {
 
     async fn submit(
         &self,
-        target: Option<SiteTarget>,
+        target: SiteTarget,
         durability: Durability,
         mut shares: Vec<Share>,
         copies: Option<Vec<CopiedLog>>,
         next: Option<oneshot::Sender<()>>,
     ) -> DataResponse {
-        let Some(target) = target else {
-            return self.run_engine(None, durability, shares, next).await;
-        };
         let Some(mut work) = self.assignment(target, &shares) else {
             return DataResponse::NotOwner;
         };
@@ -127,7 +123,7 @@ impl SiteOwner {
         let mut finished = finished_by_former_divisions(&work, &shares);
         // Those ranges bypass the engine, so later events could overtake them.
         let next = next.filter(|_| finished.is_empty());
-        let mut response = self.run_engine(Some(work), durability, shares, next).await;
+        let mut response = self.run_engine(work, durability, shares, next).await;
         while let (DataResponse::Analyzed, Some(range)) = (&response, finished.pop()) {
             response = self.record_range(target, durability, range).await;
         }
@@ -138,7 +134,7 @@ impl SiteOwner {
     fn assignment(&self, target: SiteTarget, shares: &[Share]) -> Option<Assignment> {
         let epoch = self.epoch(target)?;
         let is_routed_by_layout = Layout::parse_slice(target.slice).is_some()
-            || (target.slice == WHOLE_SOURCE && Layout::is_supported(&*self.view));
+            || (target.slice == WHOLE_SOURCE && Layout::is_tracked());
         let part = if is_routed_by_layout {
             let held = self.peer_ledgers.hold_layout(target.workload);
             Some(held.filter(|(layout, index)| layout.slice(*index) == target.slice)?)
@@ -177,7 +173,7 @@ impl SiteOwner {
 
     async fn run_engine(
         &self,
-        work: Option<Assignment>,
+        work: Assignment,
         durability: Durability,
         shares: Vec<Share>,
         next: Option<oneshot::Sender<()>>,

@@ -17,6 +17,7 @@ use crate::protocol::split::Portion;
 use actors::response::forecaster::OutlookQuery;
 use cluster::framing;
 use coordination::findings::ReplicatedFinding;
+use domain::codec::Retired;
 use domain::exception::{ExceptionId, SuppressionCounts};
 use domain::{
     Event, Example, Filings, FindingId, HourCounts, IntakeCounts, SiteId, SourceId, Text,
@@ -118,11 +119,7 @@ pub enum DataRequest {
         /// Whether these are the source's final bytes.
         last: bool,
     },
-    /// Forwards the events in the payload to their owner.
-    Part {
-        source: Text,
-        durability: Durability,
-    },
+    Retired1(Retired),
     /// Stores copies of another node's verdicts.
     Replicate(VerdictCopies),
     /// Returns the ledger summary of a source.
@@ -159,16 +156,12 @@ pub enum DataRequest {
     /// Returns the counts of this node's verdicts that exceptions suppressed.
     Hidden,
     /// Appends whole records of several sources, to be analyzed in time order. `pieces` is the
-    /// layout of the payload. Nodes of release `cd5ee86` reject it.
+    /// layout of the payload.
     MultiAppend {
         durability: Durability,
         pieces: Vec<SourceSection>,
     },
-    /// Forwards events of several sources to their owner. Each has its length in the payload.
-    Parts {
-        durability: Durability,
-        sources: Vec<(Text, u32)>,
-    },
+    Retired2(Retired),
     /// Reads the node's copy of the [registers](crate::recovery::registers) with this prefix.
     /// Between nodes.
     ReadRegisters {
@@ -189,7 +182,7 @@ pub enum DataRequest {
         durability: Durability,
         range: AnalyzedRange,
     },
-    /// Forwards events of several sources to a site's owner, like [`Self::Parts`].
+    /// Forwards events of several sources to a site's owner. Each has its length in the payload.
     SiteParts {
         target: SiteTarget,
         durability: Durability,
@@ -201,7 +194,7 @@ pub enum DataRequest {
         durability: Durability,
         range: AnalyzedRange,
     },
-    /// Returns the ledger ends of these sources. Nodes of 0.2.0 omit other divisions than `slice`.
+    /// Returns the ledger ends of these sources.
     LedgerEnds {
         slice: u32,
         sources: Vec<Text>,
@@ -214,10 +207,7 @@ pub enum DataRequest {
     /// Returns the buckets in which the node's filings differ from these digests.
     CompareFilings(Vec<u64>),
     StoreFilings(Filings),
-    /// Returns one page of the node's filings.
-    Filings {
-        after: Option<FindingId>,
-    },
+    Retired3(Retired),
     /// Like [`Self::Fetch`], but omits the entries of checkpoints up to `since`.
     FetchChanges {
         workload: u32,
@@ -225,7 +215,7 @@ pub enum DataRequest {
         since: (u64, u64),
     },
     /// Says that the user has named the time zone of the records in the payload's request. Its
-    /// options cannot tell a configured UTC from the default. Nodes of 0.2.0 reject it.
+    /// options cannot tell a configured UTC from the default.
     InConfiguredZone,
     /// Like [`Self::LedgerEnds`], for the site with this workload. The response is
     /// [`DataResponse::NotOwner`] while the node may still analyze its events in another layout.
@@ -251,28 +241,25 @@ pub enum DataRequest {
         durability: Durability,
         sources: Vec<(Text, u32)>,
     },
-    /// Like [`Self::Explain`], with the node's configured budget. Nodes of 0.2.0 reject it.
+    /// Like [`Self::Explain`], with the node's configured budget.
     ExplainAsConfigured {
         id: FindingId,
         verify: bool,
     },
-    /// Starts sending a log undecoded, with `local` durability. Nodes of 0.2.0 reject it.
+    /// Starts sending a log undecoded, with `local` durability.
     OpenStream(StreamStart),
     /// Adds the payload to an open stream.
     ContinueStream(StreamChunk),
-    /// The next four requests of a sender of 0.3.0 asked a node to decode or sort a log ahead of
-    /// its appends. They are refused, so that sender does this work itself.
-    Preview,
-    MixedAppend,
-    Sort,
-    KeepAlive,
-    /// Like [`Self::Filings`], with their observations. Nodes up to 0.3.0 reject it.
-    FullFilings {
+    Retired4(Retired),
+    Retired5(Retired),
+    Retired6(Retired),
+    Retired7(Retired),
+    /// Returns one page of the node's filings.
+    Filings {
         after: Option<FindingId>,
     },
     /// Gives a part of a divided site the copies of other parts' events, together with its own in
-    /// the payload's request. A division responds with [`DataResponse::Passed`]. Nodes up to 0.3.0
-    /// reject it.
+    /// the payload's request. A division responds with [`DataResponse::Passed`].
     WithCopies(Vec<CopiedLog>),
 }
 
@@ -554,30 +541,13 @@ impl From<codec::Error> for Error {
     }
 }
 
-/// The approximate size of an encoded event, for preallocation.
-const EVENT_BYTES: usize = 160;
-
 pub fn encode(request: &DataRequest, raw: &[u8]) -> Result<Vec<u8>, Error> {
     Ok(framing::encode(VERSION, request, raw)?)
 }
 
-/// Encodes the request that forwards one source's events to an owner.
-pub fn encode_part(
-    source: &Text,
-    durability: Durability,
-    portions: &[Portion<'_>],
-) -> Result<Vec<u8>, Error> {
-    let capacity =
-        portions.iter().map(|portion| portion.len() * EVENT_BYTES + portion.bytes()).sum();
-    let part = DataRequest::Part { source: source.clone(), durability };
-    let mut out = framing::encode_header(VERSION, &part, capacity)?;
-    events::write(portions, &mut out)?;
-    Ok(out)
-}
-
-/// Encodes the request that forwards several sources' events to an owner, of a site if given.
+/// Encodes the request that forwards several sources' events to a site's owner.
 pub fn encode_parts(
-    target: Option<SiteTarget>,
+    target: SiteTarget,
     durability: Durability,
     by_source: &[(&Text, Vec<Portion<'_>>)],
 ) -> Result<Vec<u8>, Error> {
@@ -589,12 +559,9 @@ pub fn encode_parts(
         sources.push((Text::clone(source), (bytes.len() - before) as u32));
     }
 
-    let request = match target {
-        Some(target) if target.priority == Priority::High => {
-            DataRequest::HighPriorityParts { target, durability, sources }
-        }
-        Some(target) => DataRequest::SiteParts { target, durability, sources },
-        None => DataRequest::Parts { durability, sources },
+    let request = match target.priority {
+        Priority::High => DataRequest::HighPriorityParts { target, durability, sources },
+        Priority::Normal => DataRequest::SiteParts { target, durability, sources },
     };
     encode(&request, &bytes)
 }

@@ -7,7 +7,6 @@
 use crate::limits::{MAX_OVERTAKES, RESERVED_PERMITS};
 use cluster::topology::ClusterView;
 use coordination::control_log::HIGH_PRIORITY_FLAG;
-use coordination::features::Feature;
 use tokio::sync::{AcquireError, Semaphore, SemaphorePermit, mpsc};
 
 /// The parts before the colon in the names of senders.
@@ -35,8 +34,7 @@ pub enum Error {
 impl Priority {
     pub(crate) fn of_sender(sender: &str, view: &dyn ClusterView) -> Self {
         let is_high = view.flag(HIGH_PRIORITY_FLAG).is_some_and(|list| is_listed(&list, sender));
-        // An older leader accepts the flag, but an older owner cannot decode such requests.
-        if is_high && !view.lacks(Feature::SourcePriorities) { Self::High } else { Self::Normal }
+        if is_high { Self::High } else { Self::Normal }
     }
 }
 

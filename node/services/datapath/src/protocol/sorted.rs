@@ -9,7 +9,7 @@
 
 use crate::limits::MAX_SOURCE_NAME_BYTES;
 use crate::protocol::message::{self, OwnerBatch};
-use crate::protocol::split::{Route, split};
+use crate::protocol::split::Portion;
 use archive::PositionedBatch;
 use domain::{Event, EventBatch, Timestamp};
 
@@ -87,10 +87,7 @@ pub(crate) fn encode(
     out: &mut Vec<u8>,
 ) -> Result<(), message::Error> {
     let PositionedBatch { batch, start } = position(batch, number);
-    // With a single route, all events form one portion.
-    let by_node = split(&batch, start, &[Route::To(0)]).unwrap_or_default();
-    let portions: Vec<_> = by_node.into_values().collect();
-    Ok(message::events::write(&portions, out)?)
+    Ok(message::events::write(Portion::whole(&batch, start).as_slice(), out)?)
 }
 
 /// Gives events of a stream their offsets in the log again.

@@ -1,9 +1,7 @@
 //! Splits a source's batches by destination, and into messages.
 //!
 //! A *portion* is the events of one batch that go to one node, and a *part* is a range of the
-//! source that fits into one message. A *shard* is here a range of entity IDs with one owner in the
-//! cluster. *Weight* is the approximate memory of parsed events. An owner records the range of each
-//! message in its *ledger*, to recognize retries.
+//! source that fits into one message. *Weight* is the approximate memory of parsed events.
 
 use crate::limits::{MAX_MESSAGE_BYTES, MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS, PART_BYTES};
 use archive::PositionedBatch;
@@ -13,15 +11,6 @@ use features::identity::GlobalWindows;
 use parsers::MAX_BATCH_WEIGHT;
 use std::collections::BTreeMap;
 use std::ops::Range;
-
-/// The destination of a shard's events.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Route {
-    To(u64),
-    /// The events already have verdicts.
-    Done,
-    Unowned,
-}
 
 /// The events of one batch that have the same owner.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -55,6 +44,11 @@ pub struct Portion<'a> {
 }
 
 impl<'a> Portion<'a> {
+    /// Returns all events of a batch that begins at offset `start`, if it has any.
+    pub fn whole(batch: &'a EventBatch, start: u64) -> Option<Self> {
+        split_by(batch, start, |_| Some(0)).into_values().next()
+    }
+
     /// Returns the start offset. The range may span adjacent batches with no events for this node.
     pub const fn start(&self) -> u64 {
         self.start
@@ -96,39 +90,22 @@ impl<'a> Portion<'a> {
     }
 }
 
-/// Splits a batch that begins at offset `start` by destination node. `routes` is indexed by shard.
-/// Fails with the first shard that has no owner.
-pub fn split<'a>(
-    batch: &'a EventBatch,
-    start: u64,
-    routes: &[Route],
-) -> Result<BTreeMap<u64, Portion<'a>>, usize> {
-    split_by(batch, start, |event| {
-        let shard = event.entity_id().shard(routes.len());
-        match routes[shard] {
-            Route::To(node) => Ok(Some(node)),
-            Route::Done => Ok(None),
-            Route::Unowned => Err(shard),
-        }
-    })
-}
-
 /// Splits a batch that begins at offset `start` by the destination of each event, if it has one.
-pub fn split_by<'a, E>(
+pub fn split_by<'a>(
     batch: &'a EventBatch,
     start: u64,
-    destination: impl Fn(&Event) -> Result<Option<u64>, E>,
-) -> Result<BTreeMap<u64, Portion<'a>>, E> {
-    let mut portions: BTreeMap<u64, Portion<'a>> = BTreeMap::new();
+    destination: impl Fn(&Event) -> Option<usize>,
+) -> BTreeMap<usize, Portion<'a>> {
+    let mut portions = BTreeMap::new();
     for (index, event) in batch.events.iter().enumerate() {
-        let Some(to) = destination(event)? else { continue };
+        let Some(to) = destination(event) else { continue };
         let empty =
             || Portion { batch, start, end: batch.end_offset, events: Vec::new(), bytes: 0 };
         let portion = portions.entry(to).or_insert_with(empty);
         portion.events.push(index);
         portion.bytes += batch.raw(event).len();
     }
-    Ok(portions)
+    portions
 }
 
 /// The size of some batches, in each of the terms that limit a message.
@@ -239,15 +216,14 @@ mod tests {
         #[test]
         fn each_event_reaches_its_owner_once_in_order(hosts: Vec<u8>) {
             let whole = batch(&hosts);
-            let routes: Vec<Route> = (0..256).map(|shard| Route::To(shard % 3)).collect();
-            let portions = split(&whole, 5, &routes).unwrap();
+            let portions = split_by(&whole, 5, |event| Some(event.entity_id().shard(3)));
             let mut seen = Vec::new();
             for (node, portion) in portions {
                 prop_assert_eq!((portion.start(), portion.end()), (5, 1_000));
                 let portion = portion.to_batch().into_batch();
                 prop_assert!(portion.events.is_sorted_by_key(|e| e.position.offset));
                 for event in &portion.events {
-                    prop_assert_eq!(event.entity_id().shard(256) as u64 % 3, node);
+                    prop_assert_eq!(event.entity_id().shard(3), node);
                     seen.push((event.position.offset, portion.raw(event)[0]));
                 }
             }
@@ -266,10 +242,10 @@ mod tests {
                 PositionedBatch { batch: EventBatch { bytes: vec![0; *size], ..batch }, start: n }
             }).collect();
             let parts = parts(&request);
-            let mut owners: BTreeMap<u64, Vec<Portion<'_>>> = BTreeMap::new();
+            let mut owners: BTreeMap<usize, Vec<Portion<'_>>> = BTreeMap::new();
             for PositionedBatch { batch, start } in &request {
-                let routes = [Route::To(owned >> start & 1)];
-                for (node, portion) in split(batch, *start, &routes).unwrap() {
+                let owner = (owned >> start & 1) as usize;
+                for (node, portion) in split_by(batch, *start, |_| Some(owner)) {
                     owners.entry(node).or_default().push(portion);
                 }
             }
@@ -299,12 +275,5 @@ mod tests {
             (0..).zip(&sizes).map(batch).collect()
         };
         assert_eq!(parts(&request(10)), parts(&request(MAX_BATCH_EVENTS)));
-    }
-
-    #[test]
-    fn unowned_shard_fails_the_split() {
-        let whole = batch(&[1, 2, 3]);
-        assert!(split(&whole, 0, &[Route::Unowned]).is_err());
-        assert!(split(&whole, 0, &[Route::Done]).unwrap().is_empty());
     }
 }

@@ -6,13 +6,11 @@
 //!
 //! An *append* is a request with the next bytes of a source. Its *durability* says on how many
 //! nodes the verdicts must be stored before the acknowledgement. A *portion* is the events of one
-//! batch that go to one owner, and a *share* is an owned copy of a source's portions. Until all
-//! members support sites, events are *routed by entity*, to several owners.
+//! batch that go to one owner, and a *share* is an owned copy of a source's portions.
 //!
 //! A sender may have an unordered file analyzed as a *sorted stream* of events. A *mark* then
 //! enters that range of the file in the ledger, so that it is not analyzed a second time.
 
-mod by_entity;
 mod by_site;
 mod copies;
 mod multi_source;
@@ -38,7 +36,6 @@ use crate::sender::decoder;
 use actors::detection::provider::ValueProvider;
 use actors::losses::Losses;
 use archive::{Archive, Intake, PositionedBatch, Received};
-use by_entity::Delivery;
 use cluster::topology::{ClusterView, Owner};
 use cluster::trace;
 use cluster::transport::Transport;
@@ -79,7 +76,7 @@ type AnalyzedBy = BTreeMap<u64, u64>;
 type PortionsBySource<'a> = Vec<(&'a Text, Vec<Portion<'a>>)>;
 
 pub struct AppendRequest {
-    pub site: Option<SiteChoice>,
+    pub site: SiteChoice,
     pub source: Text,
     pub durability: Durability,
     pub options: DecoderOptions,
@@ -243,16 +240,16 @@ impl Ingest {
 
         let options = DecoderOptions { parsers: self.rules.current().parsers().clone(), ..options };
         let decoded = Decoded::decode(&source, options, at.as_deref(), bytes, last).await;
-        let analysis = self.analyze(site.clone(), &source, durability, &decoded.batches);
+        let analysis = self.analyze(&site, &source, durability, &decoded.batches);
         let received = [decoded.received(&source)];
-        let analyzed_by = match self.archive_append(site.as_ref(), &received, analysis).await {
+        let analyzed_by = match self.archive_append(&site, &received, analysis).await {
             Ok(analyzed_by) => analyzed_by,
             Err(reason) => {
                 return DataResponse::Appended(Box::new(unacknowledged(at.map(|at| *at), reason)));
             }
         };
 
-        self.count(sender, &source, site.as_ref(), &decoded);
+        self.count(sender, &source, &site, &decoded);
         let mut appended = acknowledged(&decoded.decoder, analyzed_by);
         // Without a reason, the sender would treat a source's final bytes as acknowledged.
         if decoded.weight >= MAX_APPEND_WEIGHT {
@@ -263,15 +260,14 @@ impl Ingest {
     }
 
     /// Adds records of a log to the statistics of their sender.
-    fn count(&self, sender: &str, source: &Text, site: Option<&SiteChoice>, decoded: &Decoded) {
-        let is_replay = site.is_some_and(|site| site.is_replay);
+    fn count(&self, sender: &str, source: &Text, site: &SiteChoice, decoded: &Decoded) {
         self.stats.quality.observe_log(sender, source, &decoded.batches);
-        self.stats.record_log(sender, source, is_replay, &decoded.tally(&self.rules.current()));
-    }
-
-    /// Returns the name of a request's site, which is empty while events are routed by entity.
-    pub fn site_name(&self, choice: Option<&SiteChoice>) -> Text {
-        self.choose_site(choice.cloned()).map(|choice| choice.site).unwrap_or_default()
+        self.stats.record_log(
+            sender,
+            source,
+            site.is_replay,
+            &decoded.tally(&self.rules.current()),
+        );
     }
 
     /// Runs a step for which a request waits. The archive takes a slow one as a sign of overload.
@@ -285,23 +281,23 @@ impl Ingest {
     /// Archives records whose analysis is separate. Returns the reason if they must be sent again.
     async fn archive_only(
         &self,
-        site: Option<&SiteChoice>,
+        site: &SiteChoice,
         received: &[Received<'_>],
     ) -> Result<(), String> {
         let Some(archive) = &self.archive else { return Ok(()) };
-        archive.try_store(&self.site_name(site), received).await.map_err(|error| error.to_string())
+        archive.try_store(&site.site, received).await.map_err(|error| error.to_string())
     }
 
     /// Runs the `analysis` of an append, and archives its records.
     async fn archive_append<T>(
         &self,
-        site: Option<&SiteChoice>,
+        site: &SiteChoice,
         received: &[Received<'_>],
         analysis: impl Future<Output = Result<T, String>>,
     ) -> Result<T, String> {
         // Boxed for the same reason as in `archive_during`.
         let analysis = Box::pin(analysis);
-        if site.is_none_or(|site| site.sorted_until.is_empty()) {
+        if site.sorted_until.is_empty() {
             let intake = self.archive_during(site, received, true, analysis).await?;
             intake.stored.map_err(|error| error.to_string())?;
             return Ok(intake.analyzed);
@@ -317,7 +313,7 @@ impl Ingest {
     /// they cannot be.
     pub async fn archive_during<T, E>(
         &self,
-        site: Option<&SiteChoice>,
+        site: &SiteChoice,
         received: &[Received<'_>],
         can_retry: bool,
         analysis: impl Future<Output = Result<T, E>>,
@@ -327,25 +323,20 @@ impl Ingest {
         let Some(archive) = &self.archive else {
             return Ok(Intake { analyzed: analysis.await?, stored: Ok(()) });
         };
-        archive.store_during(&self.site_name(site), received, can_retry, analysis).await
+        archive.store_during(&site.site, received, can_retry, analysis).await
     }
 
     /// Sends batches to the owners of their events, and returns the number of events by owner.
     /// Returns the reason if some events still lack a verdict after [`APPEND_TIMEOUT`].
     pub async fn analyze(
-        self: &Arc<Self>,
-        site: Option<SiteChoice>,
+        &self,
+        site: &SiteChoice,
         source: &Text,
         durability: Durability,
         batches: &[PositionedBatch],
     ) -> Result<AnalyzedBy, String> {
         let span = ingest_span(batches.iter());
-        let analysis = async {
-            match self.choose_site(site) {
-                Some(site) => self.analyze_in_parts(&site, source, durability, batches).await,
-                None => Delivery::new(self, source, durability).complete(batches).await,
-            }
-        };
+        let analysis = self.analyze_in_parts(site, source, durability, batches);
         let result = analysis.instrument(span.clone()).await;
         result.inspect_err(|reason| trace::record_error(&span, reason))
     }
@@ -405,7 +396,7 @@ impl Ingest {
     fn message_for(
         &self,
         owner: &Owner,
-        target: Option<SiteTarget>,
+        target: SiteTarget,
         durability: Durability,
         sources: &PortionsBySource<'_>,
     ) -> Result<OwnerMessage, String> {
@@ -414,8 +405,7 @@ impl Ingest {
             return Ok(OwnerMessage::Local(target, shares.collect()));
         }
         let body = message::encode_parts(target, durability, sources);
-        let priority = target.map_or(Priority::Normal, |target| target.priority);
-        Ok(OwnerMessage::Remote(priority, body.map_err(|error| error.to_string())?))
+        Ok(OwnerMessage::Remote(target.priority, body.map_err(|error| error.to_string())?))
     }
 
     /// Returns the matches that a division passes to its parent site.
@@ -489,7 +479,7 @@ fn acknowledged(decoder: &Decoder, analyzed_by: BTreeMap<u64, u64>) -> AppendOut
 }
 
 enum OwnerMessage {
-    Local(Option<SiteTarget>, Vec<Share>),
+    Local(SiteTarget, Vec<Share>),
     LocalWithCopies(SiteTarget, Vec<Share>, Vec<CopiedLog>),
     LocalMark(SiteTarget, AnalyzedRange),
     Remote(Priority, Vec<u8>),

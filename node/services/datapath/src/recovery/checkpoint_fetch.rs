@@ -1,8 +1,7 @@
 //! Fetches checkpoints from peers on takeover: the new owner need not be a replica.
 //!
-//! A checkpoint holds the entity state of one *workload*, a unit of ownership. Workloads from the
-//! number `WORKLOADS` on are sites. Lower ones hold the state of events that are routed by entity,
-//! as they are until all members support sites.
+//! Workloads from the number `WORKLOADS` on are sites. Lower ones have checkpoints only in data
+//! from before there were sites.
 
 use crate::limits::{REPLICATION_TIMEOUT, VERSION_QUERY_TIMEOUT};
 use crate::protocol::lane::call;
@@ -105,17 +104,16 @@ async fn fetch_from(
     Ok(())
 }
 
-/// Gives the region's default site, if it is among `workloads` and has never had an owner, the
-/// state that the region accumulated while events were routed by entity.
+/// Migrates the checkpoints that the region has stored without a site, if `workload` is its default
+/// site and has never had an owner.
 pub async fn adopt_entity_state(
     transport: &Arc<Transport>,
     view: &Arc<dyn ClusterView>,
     checkpoints: &Arc<CheckpointStore>,
-    workloads: &BTreeSet<u32>,
+    workload: u32,
 ) -> Result<(), store::Error> {
     let site = view.site_routes(&view.default_site()).first().map(|site| site.workload);
-    let is_new =
-        |site: &u32| workloads.contains(site) && !checkpoints.versions().contains_key(site);
+    let is_new = |site: &u32| *site == workload && !checkpoints.versions().contains_key(site);
     let Some(site) = site.filter(is_new) else { return Ok(()) };
 
     fetch(transport, view, checkpoints, &(0..WORKLOADS).collect()).await?;

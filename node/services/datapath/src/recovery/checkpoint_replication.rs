@@ -1,17 +1,10 @@
 //! Persists an owner's entity state locally and replicates it to the nodes that could take over:
 //! one each in the owner's region and in the workload's home and failover regions.
 //!
-//! A *workload* is a unit of ownership, whose *epoch* rises with each new owner. Workloads from the
-//! number `WORKLOADS` on are sites, and a site's ID is its workload. Lower ones are for events that
-//! are routed by entity, whose state has the default site ID.
-//!
 //! A replica reports its version in every response and is sent the entries it lacks. A lost message
 //! therefore costs only freshness, and a new or returning node receives the full state.
 //!
-//! A *delta* is the state that has changed since the previous checkpoint, and a *job* is one
-//! source's events from one request. Routing by entity, which a cluster uses until all members
-//! support sites, divides the entity IDs into equal ranges, each within one workload. `ClusterView`
-//! calls these ranges shards; they are unrelated to the shards of a process.
+//! A *delta* is the state that has changed since the previous checkpoint.
 
 use crate::limits::{MAX_PART_STATE_BYTES, REPLICAS_PER_REGION, REPLICATION_TIMEOUT};
 use crate::protocol::lane::call;
@@ -23,11 +16,9 @@ use actors::service::Service;
 use actors::supervise::Fatal;
 use cluster::topology::{ClusterView, Peer};
 use cluster::transport::Transport;
-use coordination::features::Feature;
 use coordination::spread::WORKLOADS;
 use domain::entropy::mix64;
-use domain::{EntityId, SiteId};
-use features::state::{GROUPS, StateEntry, StateKind};
+use features::state::StateEntry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -142,7 +133,7 @@ impl CheckpointReplicator {
             let owned = delta.owned.clone();
             self.discard_removed_sites().await?;
             // A write that has started completes even if this task is cancelled.
-            let latest = self.persist(owned, self.by_workload(delta, replies)).await?;
+            let latest = self.persist(owned, by_workload(delta, replies)).await?;
 
             let is_owned = |workload: u32| latest.iter().any(|local| local.workload == workload);
             confirmed.retain(|workload, _| is_owned(*workload));
@@ -175,75 +166,6 @@ impl CheckpointReplicator {
             }
         }
         Ok(())
-    }
-
-    /// Groups the entries by the workload whose next owner needs them, and drops those of workloads
-    /// that this node does not own. That is an entry's site or, without one, the workload of each
-    /// entity that changed it.
-    fn by_workload(
-        &self,
-        delta: StateDelta,
-        replies: Vec<Vec<StateEntry>>,
-    ) -> BTreeMap<u32, Vec<EntityState>> {
-        let shards = self.view.shards();
-        let shard_workloads: Vec<Option<u32>> =
-            (0..shards).map(|shard| self.view.owner(shard).map(|owner| owner.workload)).collect();
-        let group_workloads = workloads_by_group(&shard_workloads);
-
-        let mut states: BTreeMap<u32, Vec<EntityState>> = BTreeMap::new();
-        let withholds_tombstones = self.view.lacks(Feature::StateTombstones);
-        let withheld_kinds = self.withheld_kinds();
-        let mut add = |workload: u32, entry: StateEntry| {
-            let is_withheld = withheld_kinds.contains(&entry.kind);
-            if is_withheld || (withholds_tombstones && entry.is_tombstone()) {
-                return;
-            }
-            let Some(epoch) = delta.owned.get(&workload).copied() else { return };
-            let StateEntry { kind, key, owner, bytes, .. } = entry;
-            // The store assigns the sequence number.
-            let state = EntityState { workload, kind, key, epoch, sequence: 0, owner, bytes };
-            states.entry(workload).or_default().push(state);
-        };
-
-        for entry in replies.into_iter().flatten() {
-            if entry.site != SiteId::default() {
-                add(entry.site.0.into(), entry);
-            } else if let Some(workload) = shard_workloads[EntityId(entry.owner).shard(shards)] {
-                add(workload, entry);
-            }
-        }
-
-        for entry in delta.cross_shard {
-            if entry.site != SiteId::default() {
-                add(entry.site.0.into(), entry);
-                continue;
-            }
-            // The owner of cross-shard state is a bit mask of the groups that changed it.
-            let groups = (0..GROUPS).filter(|group| entry.owner & (1 << group) != 0);
-            let workloads: BTreeSet<u32> =
-                groups.flat_map(|group| &group_workloads[group]).copied().collect();
-            for workload in workloads {
-                add(workload, entry.clone());
-            }
-        }
-        states
-    }
-
-    /// Returns the kinds of state that some member cannot read yet.
-    fn withheld_kinds(&self) -> Vec<u8> {
-        let gated = [
-            (StateKind::Taint, Feature::TaintCheckpoints),
-            (StateKind::WorkloadKey, Feature::Activities),
-            (StateKind::Activity, Feature::Activities),
-            (StateKind::Routine, Feature::Activities),
-            (StateKind::WebScript, Feature::PretrainedModels),
-            (StateKind::WebClient, Feature::PretrainedModels),
-        ];
-        let pretrained = StateKind::ALL.into_iter().filter(|kind| kind.is_pretrained());
-        let gated =
-            gated.into_iter().chain(pretrained.map(|kind| (kind, Feature::PretrainedModels)));
-        let lacking = gated.filter(|(_, feature)| self.view.lacks(*feature));
-        lacking.map(|(kind, _)| kind as u8).collect()
     }
 
     /// Persists the changes, and returns the latest checkpoint of each workload still owned.
@@ -320,15 +242,22 @@ impl CheckpointReplicator {
     }
 }
 
-/// Returns the workloads of each group of entities. A group is a range of IDs with equal high bits.
-fn workloads_by_group(shard_workloads: &[Option<u32>]) -> Vec<BTreeSet<u32>> {
-    let shard = |id: u64| EntityId(id).shard(shard_workloads.len());
-    let workloads = |group: u64| {
-        let first_id = group << (u64::BITS - GROUPS.ilog2());
-        let last_id = first_id | (u64::MAX >> GROUPS.ilog2());
-        shard_workloads[shard(first_id)..=shard(last_id)].iter().flatten().copied().collect()
-    };
-    (0..GROUPS as u64).map(workloads).collect()
+/// Groups the entries by their site's workload, and drops those that this node does not own.
+fn by_workload(
+    delta: StateDelta,
+    replies: Vec<Vec<StateEntry>>,
+) -> BTreeMap<u32, Vec<EntityState>> {
+    let mut states: BTreeMap<u32, Vec<EntityState>> = BTreeMap::new();
+    for entry in replies.into_iter().flatten().chain(delta.cross_shard) {
+        let StateEntry { site, kind, key, owner, bytes } = entry;
+        let workload = site.0.into();
+        let Some(&epoch) = delta.owned.get(&workload) else { continue };
+
+        // The store assigns the sequence number.
+        let state = EntityState { workload, kind, key, epoch, sequence: 0, owner, bytes };
+        states.entry(workload).or_default().push(state);
+    }
+    states
 }
 
 /// The entries that have yet to be sent to a replica.

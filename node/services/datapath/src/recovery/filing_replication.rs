@@ -81,8 +81,7 @@ impl FilingReplicator {
     /// Sends the changed filings to all peers, and then repairs the peers for which that is due.
     async fn sync_peers(&self, repairs: &mut BTreeMap<u64, LastRepair>) {
         let unsent = self.findings.filings().take_unsent();
-        // Until the cluster has sites, it may have members of a release without filings.
-        if self.findings.filings().all().is_empty() || !self.view.has_sites() {
+        if self.findings.filings().all().is_empty() {
             return;
         }
 
@@ -190,13 +189,6 @@ impl FilingReplicator {
         let replica = self.findings.filings();
         let page = replica.all().range((after.map_or(Unbounded, Excluded), Unbounded));
         next_message(page)
-    }
-
-    /// Like [`Self::page`], for clients that cannot decode observations.
-    pub fn legacy_page(&self, after: Option<FindingId>) -> DataResponse {
-        let mut page = self.page(after);
-        page.values_mut().for_each(|filing| filing.terms.remove_observations());
-        DataResponse::Filings(page)
     }
 }
 

@@ -7,8 +7,8 @@
 //! again, the successor's range contains it and replaces it. Otherwise the ranges add up. Those
 //! that overlap in any other way are [recounted](crate::recovery::recount).
 //!
-//! A node without peers, and a cluster with nodes of 0.2.0, keep one cumulative counter per source
-//! and [slice](crate::recovery::ledger) instead. A verdict that a known counter of either kind
+//! A node without peers keeps one cumulative counter per source and
+//! [slice](crate::recovery::ledger) instead. A verdict that a known counter of either kind
 //! covers is not counted again.
 //!
 //! A *part* is a site (index 0) or one of its divisions. A *tenure* is a range in which one process

@@ -25,9 +25,8 @@ pub struct Job {
     pub range: Range<u64>,
     /// The dispatched events, by batch.
     pub events: Vec<Vec<CountedEvent>>,
-    /// The ledger slice of all events, if they belong to a site. Findings still count them by the
-    /// slice of their entity, so that counts from before an upgrade are recognized.
-    pub slice: Option<u32>,
+    /// The ledger slice of all events. Findings count them by their own [`CountedEvent::slice`].
+    pub slice: u32,
     /// `None` if findings must use cumulative counters.
     pub scope: Option<CountScope>,
     /// Keeps the layout in use until the verdicts are in the ledger.
@@ -64,7 +63,7 @@ pub struct Assignment {
     pub target: SiteTarget,
     pub epoch: u64,
     /// The layout by which the events were routed, and the site's index in it. There is none for a
-    /// division that the sender has named itself, or until all members support layouts.
+    /// division that the sender has named itself.
     pub part: Option<(Arc<Layout>, usize)>,
     /// The offset at which each source starts in the message.
     pub starts: BTreeMap<Text, u64>,

@@ -15,7 +15,6 @@ use crate::recovery::registers::{self, Registers, WaitFor};
 use actors::ports::Clock;
 use cluster::topology::{ClusterView, SiteRoute};
 use coordination::control_log::limits::MAX_WORKLOADS;
-use coordination::features::Feature;
 use coordination::findings::SitePart;
 use domain::entity::hash_bytes;
 use domain::mutants::{Mutant, is_live};
@@ -84,14 +83,10 @@ pub(crate) fn deciding_endpoints(event: &Event) -> [Option<&Endpoint>; 2] {
 }
 
 impl Layout {
-    pub(crate) fn new(view: &dyn ClusterView, routes: &[SiteRoute]) -> Self {
-        Self::of_routes(routes, !view.lacks(Feature::LinkedDivisions))
-    }
-
-    fn of_routes(routes: &[SiteRoute], is_linked: bool) -> Self {
+    pub(crate) fn new(routes: &[SiteRoute]) -> Self {
         let parts: Vec<_> =
             routes.iter().map(|route| (route.workload, route.networks.clone())).collect();
-        Self { id: layout_id(&parts, is_linked), parts, is_linked }
+        Self { id: layout_id(&parts, true), parts, is_linked: true }
     }
 
     /// Completes a layout that was read from its register.
@@ -99,14 +94,14 @@ impl Layout {
         Self { is_linked: self.id == layout_id(&self.parts, true), ..self }
     }
 
-    /// Returns whether all members tell layouts apart.
-    pub(crate) fn is_supported(view: &dyn ClusterView) -> bool {
-        !view.lacks(Feature::SiteLayouts) && !is_live(Mutant::LayoutChangeIgnored)
+    /// Returns whether ledgers tell layouts apart, which only a deliberate bug prevents.
+    pub(crate) fn is_tracked() -> bool {
+        !is_live(Mutant::LayoutChangeIgnored)
     }
 
     /// Returns the current layout that contains a site or division, and its index there.
     pub fn containing(view: &dyn ClusterView, workload: u32) -> Option<(Self, usize)> {
-        let layout = Self::new(view, &view.site_routes(&view.top_site(workload)?));
+        let layout = Self::new(&view.site_routes(&view.top_site(workload)?));
         let index = layout.workloads().position(|part| part == workload)?;
         Some((layout, index))
     }
@@ -249,7 +244,8 @@ mod tests {
             is_returning: false,
             networks: networks.iter().map(|network| network.parse().unwrap()).collect(),
         });
-        Layout::of_routes(&routes, is_linked)
+        let Layout { parts, .. } = Layout::new(&routes);
+        Layout { id: layout_id(&parts, is_linked), parts, is_linked }
     }
 
     fn event(product: &'static str, src: &str, dst: &str) -> Event {

@@ -6,8 +6,8 @@
 //! - [`WHOLE_SOURCE`] for a site, whose divisions have always analyzed a range before it does;
 //! - a part of a [layout](crate::recovery::layout) for a division, which receives only some of the
 //!   events;
-//! - the workload of a division that a sender has named itself, or that a node of 0.2.0 routed to;
-//! - the [entity's slice](entity_slice) for events that were routed by entity, before sites.
+//! - the workload of a division that a sender has named itself;
+//! - the [entity's slice](entity_slice) in entries that were stored before there were sites.
 //!
 //! A *division* takes the events of some of a site's networks. A *job* is one source's events from
 //! one request, and a *receipt* is the result of one of its batches. The store keeps the latest
@@ -20,7 +20,6 @@ use actors::detection::recorder::BatchReceipt;
 use coordination::spread::SHARDS_PER_WORKLOAD;
 use domain::{Event, lock};
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
 use std::sync::{Arc, Mutex, MutexGuard};
 use store::{Commit, LedgerEntry, Store, StoreView};
 
@@ -87,36 +86,31 @@ impl LedgerGuard<'_> {
         self.store.commit(commit).map(drop)
     }
 
-    /// Returns the entries that a job adds: one for each slice with events that are not yet in
-    /// the ledger. Peers may have replicated some of the events during analysis.
-    pub fn entries_for(
+    /// Returns the entry that a job adds, if it has events that are not yet in the ledger. Peers
+    /// may have replicated some of them during the analysis.
+    pub fn entry_for(
         &self,
         job: &Job,
         receipts: &[BatchReceipt],
-    ) -> Result<Vec<LedgerEntry>, store::Error> {
-        let view = self.store.view()?;
-        let mut sums: BTreeMap<u32, LedgerEntry> = BTreeMap::new();
-        let mut hash = blake3::Hasher::new();
+    ) -> Result<Option<LedgerEntry>, store::Error> {
+        let source = ledger_key(job.slice, &job.source);
+        let start = self.store.view()?.ledger_end(&source)?.max(job.range.start);
 
-        for (events, receipt) in job.events.iter().zip(receipts) {
+        let mut events = 0;
+        let mut flagged = 0;
+        let mut hash = blake3::Hasher::new();
+        for (batch, receipt) in job.events.iter().zip(receipts) {
             hash.update(&receipt.verdicts.to_le_bytes());
-            for (row, event) in (0u32..).zip(events) {
-                let slice = job.slice.unwrap_or(event.slice);
-                let entry = match sums.entry(slice) {
-                    Entry::Occupied(entry) => entry.into_mut(),
-                    Entry::Vacant(entry) => entry.insert(empty_entry(&view, job, slice)?),
-                };
-                if event.offset >= entry.start {
-                    entry.events += 1;
-                    // The list is short and sorted.
-                    entry.flagged += u64::from(receipt.flagged.contains(&row));
-                }
+            for (row, _) in (0u32..).zip(batch).filter(|(_, event)| event.offset >= start) {
+                events += 1;
+                // The list is short and sorted.
+                flagged += u64::from(receipt.flagged.contains(&row));
             }
         }
 
         let verdicts = *hash.finalize().as_bytes();
-        let new = sums.into_values().filter(|entry| entry.events > 0);
-        Ok(new.map(|entry| LedgerEntry { verdicts, ..entry }).collect())
+        let entry = LedgerEntry { source, start, end: job.range.end, events, flagged, verdicts };
+        Ok((events > 0).then_some(entry))
     }
 
     /// Trims replicated entries to the ranges that the local ledger lacks.
@@ -147,13 +141,6 @@ impl LedgerGuard<'_> {
         }
         Ok(trimmed)
     }
-}
-
-/// Returns an entry without events for the part of a job's range that a slice's ledger lacks.
-fn empty_entry(view: &StoreView, job: &Job, slice: u32) -> Result<LedgerEntry, store::Error> {
-    let source = ledger_key(slice, &job.source);
-    let start = view.ledger_end(&source)?.max(job.range.start);
-    Ok(LedgerEntry { source, start, end: job.range.end, events: 0, flagged: 0, verdicts: [0; 32] })
 }
 
 /// Returns the slices that have entries. It skips over their sources, which are far more.

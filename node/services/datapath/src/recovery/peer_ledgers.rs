@@ -90,7 +90,7 @@ impl Analyzed {
             .max(self.end(work.target.slice))
             .max(self.end(work.target.workload));
         let farthest = self.ends.values().copied().max().unwrap_or(0);
-        // An event may also have been analyzed while events were routed by entity.
+        // A ledger from before sites has the event under its entity's slice.
         let is_new = |event: &Event| {
             event.position.offset >= complete.max(self.end(entity_slice(event, shards)))
                 && !self.former_divisions.iter().any(|division| division.has_analyzed(event))

@@ -3,8 +3,7 @@
 //! Ingest stores idempotency receipts and log headers here. They change with every request, which
 //! is too often for the control log, and need no order between names. So each is a last-writer-wins
 //! register: a write goes to all nodes and completes when a majority has it on disk, and a read
-//! takes the newest value among a majority. Nodes of earlier releases refuse both requests. They
-//! count as empty replicas, so that ingest continues during a rolling upgrade.
+//! takes the newest value among a majority.
 //!
 //! In a region that is cut off from the quorum (*detached*), a majority of the region suffices. A
 //! request that is retried on the other side of the cut is then not recognized.
@@ -55,8 +54,6 @@ fn format_error(error: impl ToString) -> Error {
     Error::Format(error.to_string())
 }
 
-/// Reports a failure as `Retry`. `Refused` would count towards the majority, because it is how
-/// nodes without registers answer.
 fn failure(error: Error) -> DataResponse {
     DataResponse::Retry(error.to_string())
 }
@@ -266,7 +263,7 @@ impl Registers {
                 let call =
                     call_encoded(&transport, &peer.address, peer.node, body, REPLICATION_TIMEOUT);
                 match call.await {
-                    Err(_) | Ok(DataResponse::Retry(_)) => {}
+                    Err(_) | Ok(DataResponse::Retry(_) | DataResponse::Refused(_)) => {}
                     // The receiver is gone once it has enough responses.
                     Ok(response) => drop(sender.try_send(response)),
                 }

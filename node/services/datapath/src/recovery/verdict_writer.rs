@@ -22,7 +22,6 @@ use actors::ports::{BoxFuture, Clock, Error, ThreadMode};
 use actors::timings::Latencies;
 use cluster::replication::{self, Replication};
 use cluster::topology::ClusterView;
-use coordination::control_log::features::Feature;
 use coordination::findings::{ReplicatedFinding, TriageStatus};
 use domain::{Finding, FindingId, lock};
 use observability::FindingTraces;
@@ -66,7 +65,6 @@ pub struct WriterDeps {
 pub struct VerdictWriter {
     ledger: Arc<Ledger>,
     findings: Arc<Replication>,
-    view: Arc<dyn ClusterView>,
     state: Mutex<WriterState>,
     completed: mpsc::Sender<CompletedJob>,
     threads: ThreadMode,
@@ -136,7 +134,6 @@ impl VerdictWriter {
         Self {
             ledger,
             findings,
-            view,
             state: Mutex::new(WriterState { commits, jobs: BTreeMap::new() }),
             completed,
             threads,
@@ -246,7 +243,7 @@ impl VerdictWriter {
                     |(row, passed): (u32, _)| Some((events.get(row as usize)?.offset, passed));
                 matches.extend(receipt.passed.drain(..).filter_map(with_offset));
             }
-            let is_division = matches!(job.slice.and_then(Layout::parse_slice), Some((_, 1..)));
+            let is_division = matches!(Layout::parse_slice(job.slice), Some((_, 1..)));
             if is_division {
                 self.passed.insert(job.site, &job.source, job.range.clone(), matches);
             }
@@ -330,14 +327,7 @@ impl VerdictWriter {
         let events = record.receipts.iter().map(|receipt| receipt.events).sum();
 
         let guard = self.ledger.lock();
-        let (mut commit, ledger_by_job) = lock(&self.state).build_commit(record, &guard)?;
-        if self.view.lacks(Feature::Observations) {
-            commit.filings.values_mut().for_each(|filing| filing.terms.remove_observations());
-        }
-        if self.view.lacks(Feature::Activities) {
-            commit.matches.retain(|matched| !matched.is_related());
-            commit.matches.iter_mut().for_each(|matched| matched.trace = None);
-        }
+        let (commit, ledger_by_job) = lock(&self.state).build_commit(record, &guard)?;
         // A job whose events were all duplicates needs no commit. The state lock is not held during
         // the commit, so dispatch continues.
         if !(commit.ledger.is_empty() && commit.findings.is_empty() && commit.filings.is_empty()) {
@@ -395,14 +385,14 @@ impl WriterState {
         let mut ledger_by_job = Vec::new();
         let mut names = BTreeMap::new();
         for (job, receipts) in with_receipts(self.jobs_of(&record), &record.receipts) {
-            let entries = ledger.entries_for(job, receipts).map_err(storage_error)?;
+            let entry = ledger.entry_for(job, receipts).map_err(storage_error)?;
             // Events already in the ledger were counted by another node.
-            if !entries.is_empty()
+            if entry.is_some()
                 && let Some(receipt) = receipts.first()
             {
                 names.insert(receipt.source, log_name(&job.source).to_owned());
             }
-            ledger_by_job.push(entries);
+            ledger_by_job.push(Vec::from_iter(entry));
         }
 
         record.hours.retain(|(source, ..), _| names.contains_key(source));

@@ -29,14 +29,7 @@ pub fn request(
         bytes.extend_from_slice(log.next_bytes(length)?);
     }
 
-    // The oldest request that can express the sections is the one that most nodes accept.
-    let request = if pieces.iter().any(|(_, is_sorted)| *is_sorted) {
-        DataRequest::SortedAppend { durability, pieces }
-    } else {
-        let pieces = pieces.into_iter().map(|(section, _)| section).collect();
-        DataRequest::MultiAppend { durability, pieces }
-    };
-    encode(&request, &bytes).ok()
+    encode(&DataRequest::SortedAppend { durability, pieces }, &bytes).ok()
 }
 
 /// The next batch of a log in the merge. The earliest sorts first.

@@ -78,18 +78,16 @@ impl TestCluster {
         call(&transport, &peer, &message, HANG_TIMEOUT).await.unwrap()
     }
 
-    /// Returns the node in the other region that holds the brute-forcing host's state, or the one
+    /// Returns the node in the other region that holds the site's state, or the one
     /// that does not.
     async fn find_node(&self, is_replica: bool) -> u64 {
-        let host = domain::Host::parse("10.1.0.7");
-        let workload = domain::entity::Entity::Host(host).id().shard(SHARDS) as u32 / 4;
         for node in [2, 3] {
             let DataResponse::CheckpointVersions(versions) =
                 self.request(node, DataRequest::CheckpointVersions).await
             else {
                 panic!("no marks")
             };
-            if versions.iter().any(|(held, _)| *held == workload) == is_replica {
+            if versions.iter().any(|(held, _)| *held == SITE) == is_replica {
                 return node;
             }
         }

@@ -34,8 +34,7 @@ async fn new_node_pulls_hourly_counts_without_duplicates() {
         history.series(&subject, HOUR + 1).map(|series| series.values().iter().sum::<f64>())
     };
     assert_eq!(events(None), Some(3_000.0));
-    let shares = [events(Some("eu")).unwrap(), events(Some("us")).unwrap()];
-    assert!(shares[0] > 0.0 && shares[1] > 0.0 && shares[0] + shares[1] == 3_000.0, "{shares:?}");
+    assert_eq!(events(Some("us")), Some(3_000.0), "the owner's region counts them");
     let findings = history.series(&Subject::all(Measure::Findings(None)), HOUR + 1).unwrap();
     assert!(findings.values().iter().sum::<f64>() >= 1.0);
     for node in nodes {

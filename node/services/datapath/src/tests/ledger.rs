@@ -74,7 +74,7 @@ fn job((start, end): (u64, u64), events: Vec<(u32, u64)>) -> (Job, DetectionReco
         origin: JobOrigin { received_at: Duration::ZERO, trace: None },
         range: start..end,
         events: vec![events],
-        slice: None,
+        slice: WORKLOAD,
         durability: Durability::Region,
         copies: message::VerdictCopies::default(),
         reply: oneshot::channel().0,
@@ -85,7 +85,7 @@ fn job((start, end): (u64, u64), events: Vec<(u32, u64)>) -> (Job, DetectionReco
 /// Commits a job's entries to a ledger.
 fn add(ledger: &Ledger, job: &Job, record: &DetectionRecord) -> Vec<LedgerEntry> {
     let guard = ledger.lock();
-    let ledger = guard.entries_for(job, &record.receipts).unwrap();
+    let ledger = Vec::from_iter(guard.entry_for(job, &record.receipts).unwrap());
     guard.commit(&Commit { ledger: ledger.clone(), ..Commit::default() }).unwrap();
     ledger
 }

@@ -13,8 +13,6 @@ fn record(n: usize, bytes: usize) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn log_with_long_records_is_fully_ingested() {
     let cluster = TestCluster::new(&[(1, "eu"), (2, "eu")]);
-    // Force all events over the network.
-    cluster.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 2);
     let nodes = [cluster.start(1).await, cluster.start(2).await];
     // Covers records that fill a request before a batch is full, two oversized records in one
     // request, and records larger than any request, in the middle and at the end.
@@ -58,7 +56,6 @@ fn expanding_record(n: usize) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn records_that_expand_when_parsed_reach_their_owner() {
     let cluster = TestCluster::new(&[(1, "eu"), (2, "eu")]);
-    cluster.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 2);
     let nodes = [cluster.start(1).await, cluster.start(2).await];
     let log: String = (0..60).map(expanding_record).collect();
     let mut sent = SendProgress::default();

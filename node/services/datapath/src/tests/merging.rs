@@ -1,8 +1,8 @@
 //! Tests logs that the sender decodes and merges, and sends through a node that does not own them.
 
-use super::streams::{SITE, call, long_lines, operator, options, three_nodes};
+use super::streams::{long_lines, operator, options, three_nodes};
 use super::*;
-use crate::protocol::message::{DataRequest, DataResponse, SiteChoice};
+use crate::protocol::message::SiteChoice;
 use crate::sender::{IngestClient, LogBuffer};
 
 /// The way in which a test reads its logs.
@@ -144,15 +144,4 @@ async fn crash_of_the_receiving_node_or_the_owner_counts_each_event_once() {
         }
         assert_eq!(cluster.analyzed(&[1, 2, 3]).values().sum::<u64>(), 4_000);
     }
-}
-
-/// A sender of 0.3.0 decodes a log itself after a refusal, whereas a retry would delay it.
-#[tokio::test(flavor = "multi_thread")]
-async fn request_for_a_preview_is_refused() {
-    let cluster = three_nodes();
-    let node = cluster.start(1).await;
-
-    let response = call(&operator(&cluster, "me"), &DataRequest::Preview, b"text").await;
-    assert!(matches!(response, DataResponse::Refused(_)), "{response:?}");
-    node.kill().await;
 }

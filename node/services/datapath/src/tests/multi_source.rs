@@ -18,10 +18,10 @@ fn buffers(text: &[u8]) -> [sender::LogBuffer; 3] {
     })
 }
 
-/// Sends logs that interleave every few seconds, killing node 2 after `dies_after` rounds. Returns
-/// the number of rounds.
-async fn count_rounds(dies_after: usize) -> usize {
+/// Sends logs that interleave every few seconds, killing node 2 after `dies_after` rounds.
+async fn send_through_a_failover(dies_after: usize) {
     let cluster = TestCluster::new(&[(1, "eu"), (2, "eu"), (3, "eu")]);
+    cluster.assign(SITE, 2);
     let (one, mut two) = (cluster.start(1).await, Some(cluster.start(2).await));
     let three = cluster.start(3).await;
     let text = log(6_000);
@@ -58,13 +58,11 @@ async fn count_rounds(dies_after: usize) -> usize {
         expected(&text).into_iter().map(move |(n, sum)| (n.replace("firewall", source), sum))
     };
     assert_eq!(cluster.analyzed(survivors), SOURCES.into_iter().flat_map(expected_for).collect());
-    rounds
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn interleaved_logs_fill_requests() {
     let cluster = TestCluster::new(&[(1, "eu"), (2, "eu")]);
-    cluster.log.0.lock().unwrap().sites.insert("eu", 1);
     let nodes = [cluster.start(1).await, cluster.start(2).await];
 
     let transport = cluster.transport(&Identity::operator("acme", "me").unwrap());
@@ -94,6 +92,6 @@ async fn interleaved_logs_fill_requests() {
 #[tokio::test(flavor = "multi_thread")]
 async fn partially_failed_request_counts_once() {
     for after in [0, 2] {
-        assert!(count_rounds(after).await > 5, "the logs were sent separately");
+        send_through_a_failover(after).await;
     }
 }

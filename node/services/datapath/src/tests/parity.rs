@@ -71,12 +71,6 @@ async fn by_detect(logs: &[PathBuf], bundle: Arc<Bundle>) -> FindingsById {
 async fn by_nodes(logs: &[PathBuf], bundle: Arc<Bundle>, nodes: &[(u64, &str)]) -> FindingsById {
     let mut cluster = TestCluster::new(nodes);
     cluster.bundle = Some(bundle);
-    {
-        // The last node owns the site, so that the first one forwards the events.
-        let mut state = cluster.log.0.lock().unwrap();
-        state.sites = [("identity", 64), ("eu", 65)].into();
-        state.owners.extend([(64, 1), (65, nodes[nodes.len() - 1].0)]);
-    }
     let mut running = Vec::new();
     for (node, _) in nodes {
         running.push(cluster.start(*node).await);

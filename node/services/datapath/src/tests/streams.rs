@@ -10,16 +10,11 @@ use coordination::control_log::tenants::Quotas;
 use host::Fingerprint;
 use parsers::DecoderOptions;
 
-pub const SITE: u32 = 65;
-
 /// Returns a cluster in which node 1 owns the site.
 fn two_nodes() -> TestCluster {
     let cluster = TestCluster::new(&[(1, "eu"), (2, "eu")]);
-    {
-        let mut state = cluster.log.0.lock().unwrap();
-        state.sites = [("identity", 64), ("eu", SITE)].into();
-        state.owners.extend([(64, 2), (SITE, 1)]);
-    }
+    cluster.assign(IDENTITY, 2);
+    cluster.assign(SITE, 1);
     cluster
 }
 

@@ -10,7 +10,7 @@ use std::time::Instant;
 pub(super) struct FakeClusterState {
     pub(super) owners: BTreeMap<u32, u64>,
     pub(super) nodes: BTreeMap<u64, String>,
-    /// The workload of each site. Without any, events are routed by entity.
+    /// The workload of each site.
     pub(super) sites: BTreeMap<&'static str, u32>,
     /// The number of ownership changes.
     pub(super) epoch: u64,
@@ -42,10 +42,8 @@ impl ClusterView for FakeView {
         SHARDS
     }
 
-    fn owner(&self, shard: usize) -> Option<Owner> {
-        let workload = shard as u32 / 4;
-        let node = *self.log.0.lock().unwrap().owners.get(&workload)?;
-        Some(Owner { workload, node, address: node.to_string() })
+    fn owner(&self, _: usize) -> Option<Owner> {
+        None
     }
 
     fn has_lease(&self, workload: u32) -> bool {
@@ -63,7 +61,11 @@ impl ClusterView for FakeView {
     }
 
     fn has_sites(&self) -> bool {
-        !self.log.0.lock().unwrap().sites.is_empty()
+        true
+    }
+
+    fn default_site(&self) -> domain::Text {
+        "eu".into()
     }
 
     fn site_routes(&self, name: &str) -> Vec<SiteRoute> {

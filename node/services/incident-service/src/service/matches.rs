@@ -4,7 +4,6 @@ use super::IncidentService;
 use crate::limits::{PEER_TIMEOUT, STEPS_TIMEOUT, TIMELINE_PAGE_BYTES};
 use crate::{IncidentRequest, IncidentResponse, local};
 use cluster::rpc;
-use coordination::features::Feature;
 use domain::FindingId;
 use domain::timeline::{Match, Step};
 use futures_util::future::join_all;
@@ -16,17 +15,7 @@ impl IncidentService {
         self.read_store(move |view| local::steps(&view, &findings)).await
     }
 
-    /// Answers an older client, which would take related events for matches.
-    pub(super) async fn respond_with_matched_steps(
-        &self,
-        findings: Vec<FindingId>,
-    ) -> Result<IncidentResponse, rpc::Error> {
-        let mut steps = self.own_steps(findings).await?;
-        steps.retain(|step| !step.cause.is_related());
-        Ok(IncidentResponse::Steps(steps))
-    }
-
-    pub(super) async fn respond_with_traces(
+    pub(super) async fn respond_with_steps(
         &self,
         findings: Vec<FindingId>,
     ) -> Result<IncidentResponse, rpc::Error> {
@@ -35,18 +24,14 @@ impl IncidentService {
             (step, trace)
         };
         let steps = self.own_steps(findings).await?;
-        Ok(IncidentResponse::TracedSteps(steps.into_iter().map(with_trace).collect()))
+        Ok(IncidentResponse::Steps(steps.into_iter().map(with_trace).collect()))
     }
 
     /// Returns the steps of some findings from each node that responds promptly.
     pub async fn steps(&self, findings: Vec<FindingId>) -> Vec<Step> {
         let mut steps = self.own_steps(findings.clone()).await.unwrap_or_default();
 
-        let request = if self.deps.view.lacks(Feature::Activities) {
-            IncidentRequest::Steps(findings)
-        } else {
-            IncidentRequest::TracedSteps(findings)
-        };
+        let request = IncidentRequest::Steps(findings);
         let peers = self.deps.view.live_peers();
         let calls = peers.iter().map(|peer| {
             rpc::call::<Self>(&self.deps.transport, &peer.address, &request, STEPS_TIMEOUT)

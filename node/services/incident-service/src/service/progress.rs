@@ -24,11 +24,6 @@ pub enum IncidentProgress {
 impl IncidentService {
     /// Returns the state of the incidents. It updates them as a reader's request does.
     pub async fn progress(&self) -> Result<IncidentProgress, rpc::Error> {
-        // Nothing is filed until all nodes support incidents, so there is nothing to compare.
-        if !self.is_enabled() {
-            return Ok(IncidentProgress::Filed(0));
-        }
-
         let snapshot = self.snapshot().await?;
         if snapshot.list.version != self.version()
             || self.latest.lock().await.has_unstored

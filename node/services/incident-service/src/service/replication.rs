@@ -38,9 +38,6 @@ pub(super) async fn run(service: &IncidentService) -> rpc::Error {
 
     loop {
         tokio::time::sleep(TICK).await;
-        if !service.is_enabled() {
-            continue;
-        }
 
         let now = deps.clock.now();
         let peers = deps.view.live_peers();

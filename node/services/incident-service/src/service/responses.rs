@@ -21,10 +21,6 @@ pub(super) async fn run(service: &IncidentService) -> rpc::Error {
     loop {
         tokio::time::sleep(TICK).await;
         let Some(feed) = service.responses.get() else { continue };
-        // Older members could not decode these entries.
-        if service.check_investigations().is_err() {
-            continue;
-        }
 
         let now = service.deps.clock.now();
         waiting.extend(feed(&mut version).into_iter().map(|note| (note, now + MAX_WAIT)));

@@ -13,7 +13,6 @@ use crate::limits::{
 use crate::settled::SettledStore;
 use cluster::rpc;
 use coordination::control_log::BACKGROUND_QUIET_FLAG;
-use coordination::control_log::features::Feature;
 use domain::{FindingId, Timestamp, lock};
 use incidents::settled::{QuietPeriod, SettledFinding, SettledIncident};
 use incidents::{Changes, IncidentId, IncidentRecord, Record, RecordKey, Snapshot};
@@ -29,7 +28,7 @@ pub(super) async fn run(service: &IncidentService) -> rpc::Error {
     let mut adoption = super::adoption::Adoption::default();
     loop {
         tokio::time::sleep(SETTLING_INTERVAL).await;
-        if service.deps.is_edge || service.deps.view.lacks(Feature::SettledIncidents) {
+        if service.deps.is_edge {
             continue;
         }
         if let Err(error) = service.settle_quiet().await.and(adoption.run(service).await) {

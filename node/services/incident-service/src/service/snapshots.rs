@@ -8,7 +8,6 @@ use super::settling::withhold_settled;
 use crate::limits::{MAX_PAUSE, NEGLIGIBLE_COST, NEGLIGIBLE_FINDINGS, PAUSE_FACTOR};
 use cluster::rpc;
 use coordination::control_log::BACKGROUND_SEVERITY_FLAG;
-use coordination::control_log::features::Feature;
 use domain::entropy::mix64;
 use domain::lock;
 use incidents::grouping::BackgroundSeverity;
@@ -48,13 +47,12 @@ struct Update {
 struct ClusterSettings {
     chains: Arc<Chains>,
     background_severity: BackgroundSeverity,
-    records_growth: bool,
 }
 
 impl ClusterSettings {
     fn get(&self) -> Settings<'_> {
-        let Self { ref chains, background_severity, records_growth } = *self;
-        Settings { chains, background_severity, records_growth }
+        let Self { ref chains, background_severity } = *self;
+        Settings { chains, background_severity, records_growth: true }
     }
 }
 
@@ -114,7 +112,6 @@ impl IncidentService {
         ClusterSettings {
             chains: Arc::clone(&self.deps.rules.current().chains),
             background_severity: severity.unwrap_or_default(),
-            records_growth: !view.lacks(Feature::IncidentGrowth),
         }
     }
 

@@ -2,7 +2,7 @@
 //! indexes lead to them: by ID, and by their rank in listings.
 
 use super::Head;
-use crate::message::ListFormat;
+use crate::message::encode_list;
 use cluster::replication::{FindingQuery, FindingRank};
 use domain::{FindingId, Severity, Timestamp, codec};
 use incidents::settled::{SettledFinding, SettledIncident};
@@ -105,7 +105,7 @@ pub(super) fn insert(txn: &WriteTransaction, incident: &SettledIncident) -> Resu
 
     let history = (incident.filed_at, incident.settled_at, &incident.history);
     write_value(txn, id, HISTORY_PART, &history)?;
-    write_part(txn, id, SUMMARY_PART, &ListFormat::Full.encode(&[summary]).map_err(corrupt)?)?;
+    write_part(txn, id, SUMMARY_PART, &encode_list(&[summary]).map_err(corrupt)?)?;
 
     let mut places = txn.open_table(PLACES)?;
     let mut ranks = txn.open_table(RANKS)?;

@@ -18,8 +18,7 @@ use utoipa::ToSchema;
 const MAX_CYCLES: u64 = 8;
 
 pub const MODE: Flag<LearningMode> = Flag::from_static("learning.mode");
-/// Whether training rows stay in their regions. This is a flag of its own, because an older client
-/// would drop an unknown field when it rewrites the schedule.
+/// Whether training rows stay in their regions.
 pub const FEDERATED: Flag<bool> = Flag::from_static("learning.federated");
 pub const SCHEDULE: Flag<Schedule> = Flag::from_static("learning.schedule");
 /// The flag that holds the number of a requested cycle, which makes the request idempotent.

@@ -33,7 +33,6 @@ pub enum ModelRequest {
     PutDocument { upload: u64, hash: Hash, name: String, expected: Option<u64> },
     /// Lists the documents and whether the node uses them.
     Documents,
-    // The next three tags are reserved: older releases nest other services behind them.
 }
 
 /// A response about bundles or playbooks.

@@ -4,10 +4,9 @@ use super::message::ModelResponse;
 use super::signatures::Provenance;
 use super::{RolloutCore, playbook_name};
 use cluster::rpc;
-use coordination::control_log::features::Feature;
 use coordination::control_log::{Command, CommandReply, ControlLog, Hash, signature_flag};
 use coordination::rollout::auto_flag;
-use domain::{EventClass, Text};
+use domain::Text;
 use models::bundle::Bundle;
 use serde_json::json;
 use std::sync::Arc;
@@ -29,7 +28,6 @@ impl RolloutCore {
         let bundle = bundle.map_err(|reason| {
             rpc::Error::Rejected(format!("the bundle failed its self-test: {reason}"))
         })?;
-        self.check_readable(&bundle)?;
 
         let evidence = Text::from(self::evidence(&bundle, by));
         // The signature goes first, because nodes verify it as soon as they see the bundle.
@@ -53,23 +51,6 @@ impl RolloutCore {
                 .await?;
         }
         Ok(ModelResponse::Version(version))
-    }
-
-    /// Rejects a bundle with kinds of models that an older member cannot read.
-    fn check_readable(&self, bundle: &Bundle) -> Result<(), rpc::Error> {
-        for (is_used, feature, models) in [
-            (bundle.classes.contains_key(&EventClass::Api), Feature::ApiCalls, "API call models"),
-            (bundle.windows.is_some(), Feature::WindowModels, "window models"),
-            (bundle.pretrained.is_some(), Feature::PretrainedModels, "pretrained models"),
-        ] {
-            if is_used && self.deps.view.read(|log| log.supports(feature)) != Some(true) {
-                return Err(rpc::Error::rejected(format!(
-                    "the bundle has {models}, which some members cannot read; upgrade all nodes \
-                     first (see `watchfire cluster status`)"
-                )));
-            }
-        }
-        Ok(())
     }
 
     /// Publishes a playbook as its next version. Repeating the newest content keeps its version.

@@ -6,7 +6,6 @@
 
 use super::RolloutCore;
 use cluster::rpc;
-use coordination::control_log::features::Feature;
 use coordination::control_log::{Command, ControlLog, Hash, signature_flag};
 use domain::Text;
 use host::sealed::{self, Content};
@@ -29,7 +28,7 @@ pub enum Provenance {
 }
 
 impl Provenance {
-    /// Returns the payload of a registration, which is empty in release 0.1.0.
+    /// Returns the payload of a registration.
     pub(super) fn encode(self) -> String {
         match self {
             Self::Unsigned => String::new(),
@@ -161,11 +160,6 @@ impl RolloutCore {
         hash: Hash,
         provenance: Provenance,
     ) -> Result<(), rpc::Error> {
-        // Bundles stay unsigned until all members run a release that supports signatures.
-        if !self.deps.view.supports(Feature::Vault) {
-            return Ok(());
-        }
-
         let mut flags: Vec<(Text, String)> = Vec::new();
         let signature = match provenance {
             Provenance::Signed(signature) => signature,

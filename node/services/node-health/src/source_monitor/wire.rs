@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::io::Read as _;
 
-/// Smaller messages stay plain, because nodes up to 0.3.0 read nothing else.
+/// Smaller messages fit into a frame as they are.
 const MAX_PLAIN_BYTES: usize = 3 << 20;
 
 /// Twice the size of the largest table.

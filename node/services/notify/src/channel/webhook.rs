@@ -51,9 +51,6 @@ const EVENTS: [&str; 23] = [
     "analysis.ended",
 ];
 
-/// The groups of events that releases up to 0.3.0 refuse in a subscription.
-const REMINDER_GROUPS: [&str; 3] = ["approval.", "integration.", "key."];
-
 /// The credentials that a webhook's endpoint requires, in addition to the signature.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(tag = "type", rename_all = "lowercase", deny_unknown_fields)]
@@ -143,15 +140,8 @@ impl WebhookChannel {
 
     /// Returns the feature without which a member would refuse the subscriptions.
     pub(crate) fn required_feature(&self) -> Option<Feature> {
-        if self.events.iter().any(|pattern| pattern.starts_with("analysis.")) {
-            return Some(Feature::StallEvents);
-        }
-
-        let is_reminder = |event: &str| REMINDER_GROUPS.iter().any(|name| event.starts_with(name));
-        let matches_only_reminders = |pattern: &String| {
-            EVENTS.into_iter().filter(|event| matches_event(pattern, event)).all(is_reminder)
-        };
-        self.events.iter().any(matches_only_reminders).then_some(Feature::ReminderEvents)
+        let has_stalls = self.events.iter().any(|pattern| pattern.starts_with("analysis."));
+        has_stalls.then_some(Feature::StallEvents)
     }
 
     fn lists(&self, event: &str) -> bool {

@@ -33,19 +33,15 @@ fn idle_cluster() -> Observation {
             connections: ConnectionCounts::default(),
             threats: ReplicationStatus::default(),
         },
-        progress: Some(NodeProgress {
+        progress: NodeProgress {
             incidents: Some(7),
             live_peers: (0..3).filter(|peer| *peer != id).collect(),
             leases: [id as u32].into(),
             placeable: if id == 0 { (0..3).collect() } else { BTreeSet::new() },
             ..NodeProgress::default()
-        }),
+        },
     };
     Observation { reachable: (0..).zip(NAMES).map(node).collect(), errors: BTreeMap::new() }
-}
-
-fn progress(node: &mut NodeObservation) -> &mut NodeProgress {
-    node.progress.as_mut().unwrap()
 }
 
 /// Returns a poll in which the last node does not respond, and the others have noticed.
@@ -54,9 +50,9 @@ fn after_failover() -> Observation {
     cluster.reachable.pop();
     cluster.errors.insert("ap-1".into(), "connection refused".into());
     for node in &mut cluster.reachable {
-        progress(node).live_peers.remove(&2);
+        node.progress.live_peers.remove(&2);
     }
-    progress(&mut cluster.reachable[1]).leases.insert(2);
+    cluster.reachable[1].progress.leases.insert(2);
     cluster
 }
 
@@ -77,12 +73,12 @@ fn each_difference_or_queue_is_named() {
         (|node| node.status.leader = None, "the nodes do not agree on a leader"),
         (|node| node.status.threats.digest = "1".into(), "the nodes hold different findings"),
         (|node| node.status.threats.unsent = 3, "us-1: findings to replicate: 3"),
-        (|node| progress(node).incidents = Some(8), "the nodes hold different incidents"),
-        (|node| progress(node).leases.clear(), "workloads that wait for an owner: 1"),
-        (|node| progress(node).backlog.add_queue("batches", 2), "us-1: batches: 2"),
-        (|node| progress(node).backlog.starting.push("no API".into()), "us-1: no API"),
+        (|node| node.progress.incidents = Some(8), "the nodes hold different incidents"),
+        (|node| node.progress.leases.clear(), "workloads that wait for an owner: 1"),
+        (|node| node.progress.backlog.add_queue("batches", 2), "us-1: batches: 2"),
+        (|node| node.progress.backlog.starting.push("no API".into()), "us-1: no API"),
         (
-            |node| _ = progress(node).live_peers.remove(&2),
+            |node| _ = node.progress.live_peers.remove(&2),
             "ap-1 is joining, or some peers do not hear from it",
         ),
     ];
@@ -105,7 +101,7 @@ fn dead_node_is_left_out_unless_all_are_required() {
 #[test]
 fn silent_node_is_waited_for_while_a_peer_hears_it() {
     let mut cluster = after_failover();
-    progress(&mut cluster.reachable[1]).live_peers.insert(2);
+    cluster.reachable[1].progress.live_peers.insert(2);
 
     let reasons = cluster.assess(WaitFor::ReachableNodes).unwrap_err();
     assert_eq!(reasons, ["ap-1 does not respond, but may be alive: connection refused"]);
@@ -118,22 +114,10 @@ fn minority_settles_without_a_leader_or_leases() {
     let node = &mut cluster.reachable[0];
     node.status.durable = false;
     node.status.last_log = 12;
-    progress(node).live_peers.clear();
-    progress(node).leases.clear();
+    node.progress.live_peers.clear();
+    node.progress.leases.clear();
 
     assert!(!cluster.assess(WaitFor::ReachableNodes).unwrap().quorum);
-}
-
-#[test]
-fn older_release_is_compared_by_its_status_and_named() {
-    let mut cluster = idle_cluster();
-    cluster.reachable[2].progress = None;
-    assert_eq!(cluster.assess(WaitFor::AllNodes).unwrap().partly_checked, ["ap-1"]);
-
-    let mut cluster = idle_cluster();
-    cluster.reachable[2].progress = None;
-    cluster.reachable[2].status.applied = 8;
-    assert!(cluster.assess(WaitFor::AllNodes).is_err());
 }
 
 #[test]

@@ -18,24 +18,19 @@ use crate::recovery::job::Assignment;
 use domain::entity::Entity;
 use domain::mutants::{Mutant, is_live};
 use domain::{Body, Event, FindingClass, FindingId, SiteId, Text};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::atomic::Ordering;
 
-/// The events of a request that had been dispatched before.
+/// The entities and hours of the findings that may contain a request's retried events.
 #[derive(Default)]
-struct Retried {
-    slices: BTreeSet<u32>,
-    /// The entities and hours of the findings that may contain them.
-    entity_hours: BTreeSet<(Entity, i64)>,
-}
+struct Retried(BTreeSet<(Entity, i64)>);
 
 impl Retried {
-    fn add(&mut self, event: &Event, slice: u32) {
-        self.slices.insert(slice);
+    fn add(&mut self, event: &Event) {
         let user = event.user.clone().map(Entity::User);
         for entity in [event.entity(), event.actor()].into_iter().chain(user) {
-            self.entity_hours.insert((entity, event.time.hour()));
+            self.0.insert((entity, event.time.hour()));
         }
     }
 }
@@ -54,28 +49,16 @@ impl DispatchLoop {
     }
 
     /// Returns whether any of the events were already dispatched but have no durable verdict yet.
-    /// Here and below, `slices[i][j]` is the slice of event `j` in batch `i`.
     pub(super) fn is_in_flight(
         &self,
         source: &str,
+        slice: u32,
         batches: &[OwnerBatch],
-        slices: &[Vec<u32>],
     ) -> Result<bool, Error> {
-        let mut retried_slices = BTreeSet::new();
-        for (batch, slices) in batches.iter().zip(slices) {
-            for (event, &slice) in batch.events.iter().zip(slices) {
-                if event.position.offset < self.dispatched_offset(source, slice) {
-                    retried_slices.insert(slice);
-                }
-            }
-        }
-
-        for slice in retried_slices {
-            if self.deps.ledger.end(slice, source)? < self.dispatched_offset(source, slice) {
-                return Ok(true);
-            }
-        }
-        Ok(false)
+        let dispatched = self.dispatched_offset(source, slice);
+        let mut events = batches.iter().flat_map(|batch| &batch.events);
+        let is_retry = events.any(|event| event.position.offset < dispatched);
+        Ok(is_retry && self.deps.ledger.end(slice, source)? < dispatched)
     }
 
     /// Extends this node's tenure by a range that is about to be dispatched, or begins a new one.
@@ -126,64 +109,42 @@ impl DispatchLoop {
 
     /// Removes events that were already analyzed. Returns the ledger entries and findings of the
     /// retried ones for replication, because the retry may be due to a replication failure.
-    /// The second result has the slices of the events that remain in `batches`.
     pub(super) fn remove_duplicates(
         &mut self,
-        site: SiteId,
+        SiteTarget { workload, slice, .. }: SiteTarget,
         source: &Text,
         range: &Range<u64>,
         durability: Durability,
         batches: &mut Vec<OwnerBatch>,
-        slices: Vec<Vec<u32>>,
-    ) -> Result<(VerdictCopies, Vec<Vec<u32>>), Error> {
-        let distinct: BTreeSet<u32> = slices.iter().flatten().copied().collect();
-        let mut first_new = BTreeMap::new();
-        for slice in distinct {
-            first_new.insert(slice, self.first_new_offset(source, slice)?);
-        }
-
-        let recent = self.recent.entry(site).or_default();
+    ) -> Result<VerdictCopies, Error> {
+        let first_new = self.first_new_offset(source, slice)?;
+        let recent = self.recent.entry(SiteId(workload as u16)).or_default();
         // A caller who asks for scores gets one for each record, however often it was sent.
         let keeps_repeats = source.ends_with(SCORED_SUFFIX);
         let mut retried = Retried::default();
-        let mut remaining = Vec::with_capacity(batches.len());
-        let mut remaining_slices = Vec::with_capacity(batches.len());
 
-        for (mut batch, slices) in std::mem::take(batches).into_iter().zip(slices) {
-            let mut slices = slices.into_iter();
-            let mut kept_slices = Vec::with_capacity(batch.events.len());
+        for batch in batches.iter_mut() {
             batch.events.retain(|event| {
-                let slice = slices.next().unwrap_or_default();
-                if first_new.get(&slice).is_some_and(|offset| event.position.offset < *offset) {
+                if event.position.offset < first_new {
                     if durability > Durability::Local {
-                        retried.add(event, slice);
+                        retried.add(event);
                     }
                     return false;
                 }
 
                 let is_kept = recent.insert_sent(source, event) || keeps_repeats;
-                if is_kept {
-                    kept_slices.push(slice);
-                } else {
+                if !is_kept {
                     self.repeats.fetch_add(1, Ordering::Relaxed);
                 }
                 is_kept
             });
-
-            // Each slice that keeps an event is dispatched up to the end of the range.
-            if let Some(source) = self.sources.get_mut(source) {
-                for run in kept_slices.chunk_by(|a, b| a == b) {
-                    source.ends.insert(run[0], range.end);
-                }
-            }
-            if !kept_slices.is_empty() {
-                remaining.push(batch);
-                remaining_slices.push(kept_slices);
-            }
         }
+        batches.retain(|batch| !batch.events.is_empty());
 
-        *batches = remaining;
-        Ok((self.earlier_verdicts(source, range.start, retried)?, remaining_slices))
+        if let Some(state) = self.sources.get_mut(source).filter(|_| !batches.is_empty()) {
+            state.ends.insert(slice, range.end);
+        }
+        self.earlier_verdicts(source, slice, range.start, retried)
     }
 
     /// Removes the copies of events that a part has already counted, as copies or as its own. Call
@@ -219,15 +180,18 @@ impl DispatchLoop {
     fn earlier_verdicts(
         &self,
         source: &str,
+        slice: u32,
         from: u64,
-        retried: Retried,
+        Retried(entity_hours): Retried,
     ) -> Result<VerdictCopies, Error> {
         let mut copies = VerdictCopies::default();
-        for slice in retried.slices {
-            let latest = self.deps.ledger.latest(slice, source)?;
-            copies.ledger.extend(latest.into_iter().filter(|entry| entry.end > from));
+        if entity_hours.is_empty() {
+            return Ok(copies);
         }
-        for (entity, hour) in retried.entity_hours {
+
+        let latest = self.deps.ledger.latest(slice, source)?;
+        copies.ledger.extend(latest.into_iter().filter(|entry| entry.end > from));
+        for (entity, hour) in entity_hours {
             let ids = FindingClass::ALL.map(|class| FindingId::new(&entity, class, hour));
             copies.findings.extend(ids.iter().filter_map(|id| self.deps.findings.get(*id)));
         }

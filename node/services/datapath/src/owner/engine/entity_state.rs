@@ -17,9 +17,7 @@ use crate::recovery::checkpoint_replication::StateDelta;
 use crate::recovery::checkpoints::CheckpointStore;
 use actors::detection::FeaturesMessage;
 use actors::losses::Loss;
-use coordination::features::Feature;
-use coordination::spread::WORKLOADS;
-use domain::{EntityId, Event, EventBatch, SiteId};
+use domain::{EntityId, SiteId};
 use features::state::{StateEntry, StateKind};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -57,10 +55,6 @@ impl DispatchLoop {
         shards.push(self.dispatcher.capture_windows());
 
         let mut cross_shard = self.dispatcher.cross_shard.take_changed();
-        if self.deps.view.lacks(Feature::WindowModels) {
-            // Members without this feature cannot read the kinds of state after `Habits`.
-            cross_shard.retain(|entry| entry.kind <= StateKind::Habits as u8);
-        }
         cross_shard.extend(self.deps.identity.take_changed());
 
         permit.send(StateDelta {
@@ -71,17 +65,6 @@ impl DispatchLoop {
             at: self.deps.pipeline.clock.now(),
         });
         Ok(())
-    }
-
-    /// Makes API calls generic events while a member cannot decode their class, which would reach
-    /// it in examples, hourly counts, samples and bundles.
-    pub(super) fn without_unknown_classes(&self, mut batch: EventBatch) -> EventBatch {
-        if batch.events.iter().any(Event::is_api_call) && self.deps.view.lacks(Feature::ApiCalls) {
-            for event in &mut batch.events {
-                event.demote_api_call();
-            }
-        }
-        batch
     }
 
     /// Returns the workloads that this process last owned and that have not been reassigned. This
@@ -112,70 +95,62 @@ impl DispatchLoop {
             self.owned.get(workload) != Some(epoch) && self.requested.insert(*workload)
         });
 
-        // Workloads from the number `WORKLOADS` on are sites. Each gets its own task, so that a
-        // small site does not wait for a large one. The others, which route by entity, share one.
-        let sites = new.split_off(&WORKLOADS).into_iter().map(|site| BTreeMap::from([site]));
-        for workloads in sites.chain([new]).filter(|workloads| !workloads.is_empty()) {
-            let load = self.load_state(workloads);
+        // Each workload gets its own task, so that a small site does not wait for a large one.
+        for (workload, epoch) in new {
+            let load = self.load_state(workload, epoch);
             self.loading.spawn(load);
         }
     }
 
-    /// Returns the task that fetches the newest checkpoints, and claims each workload in its epoch.
+    /// Returns the task that fetches a workload's newest checkpoint, and claims it in `epoch`.
     fn load_state(
         &self,
-        workloads: BTreeMap<u32, u64>,
-    ) -> impl Future<Output = Result<Vec<LoadedState>, Error>> + Send + use<> {
+        workload: u32,
+        epoch: u64,
+    ) -> impl Future<Output = Result<LoadedState, Error>> + Send + use<> {
         let transport = Arc::clone(&self.deps.transport);
         let view = Arc::clone(&self.deps.view);
         let checkpoints = Arc::clone(&self.deps.checkpoints);
-        let owned = self.owned.clone();
+        let since = self.owned.get(&workload).copied();
 
         async move {
-            let numbers = workloads.keys().copied().collect();
             let fetching = async {
-                fetch(&transport, &view, &checkpoints, &numbers).await?;
-                adopt_entity_state(&transport, &view, &checkpoints, &numbers).await
+                fetch(&transport, &view, &checkpoints, &[workload].into()).await?;
+                adopt_entity_state(&transport, &view, &checkpoints, workload).await
             };
             match timeout(FETCH_TIMEOUT, fetching).await {
                 Ok(fetched) => fetched?,
                 Err(_) => checkpoints.losses.record(Loss::EntityCheckpointIncomplete, 1),
             }
 
-            let mut loaded = Vec::new();
-            for (workload, epoch) in workloads {
-                let since = owned.get(&workload).copied();
-                let claim = move |store: &CheckpointStore| store.claim(workload, epoch, since);
-                let states = checkpoints.run_blocking(claim).await;
-                let states = states.map_err(|error| Error::Terminated(error.to_string()))??;
-                loaded.push(LoadedState { workload, epoch, states });
-            }
-            Ok(loaded)
+            let claim = move |store: &CheckpointStore| store.claim(workload, epoch, since);
+            let states = checkpoints.run_blocking(claim).await;
+            let states = states.map_err(|error| Error::Terminated(error.to_string()))??;
+            Ok(LoadedState { workload, epoch, states })
         }
     }
 
-    /// Restores loaded state, after which the events of its workloads are admitted.
-    pub(super) async fn restore(&mut self, loaded: Vec<LoadedState>) {
+    /// Restores loaded state, after which the events of its workload are admitted.
+    pub(super) async fn restore(
+        &mut self,
+        LoadedState { workload, epoch, mut states }: LoadedState,
+    ) {
         // The barrier commits the events that are already dispatched, so that they do not wait for
         // the restore, which can take seconds.
         self.send_barrier().await;
 
+        // The store may still hold the state of subjects that have just been erased.
         let erasures = self.deps.findings.erasures();
-        for LoadedState { workload, epoch, mut states } in loaded {
-            // The store may still hold the state of subjects that have just been erased.
-            states.retain(|state| !erasures.covers_profile(state.key, erasure::UNDATED));
-            let unreadable = if self.deps.identity.workload() == Some(workload) {
-                self.deps.identity.restore(epoch, to_entries(SiteId::default(), states))
-            } else {
-                // A site's ID is its workload. State from routing by entity has the site 0.
-                let site = SiteId(if workload < WORKLOADS { 0 } else { workload as u16 });
-                self.restore_entries(to_entries(site, states)).await
-            };
+        states.retain(|state| !erasures.covers_profile(state.key, erasure::UNDATED));
+        let unreadable = if self.deps.identity.workload() == Some(workload) {
+            self.deps.identity.restore(epoch, to_entries(SiteId::default(), states))
+        } else {
+            self.restore_entries(to_entries(SiteId(workload as u16), states)).await
+        };
 
-            self.deps.pipeline.losses.record(Loss::EntityStateUnreadable, unreadable);
-            self.requested.remove(&workload);
-            self.owned.insert(workload, epoch);
-        }
+        self.deps.pipeline.losses.record(Loss::EntityStateUnreadable, unreadable);
+        self.requested.remove(&workload);
+        self.owned.insert(workload, epoch);
     }
 
     /// Passes entries to the shards and the cross-shard state. Returns how many were unreadable.

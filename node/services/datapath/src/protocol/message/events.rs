@@ -176,7 +176,6 @@ field::by_fields!(BatchHeader { start, end, origins, events, length });
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::split::{Route, split};
     use domain::event::{ConnState, Dns, Endpoint, Host, Position, Value};
     use domain::{EventBatch, Text, Timestamp};
     use proptest::prelude::*;
@@ -229,8 +228,8 @@ mod tests {
     }
 
     fn bytes_of(batches: &[EventBatch]) -> Vec<u8> {
-        let to = |batch| split(batch, 7, &[Route::To(2)]).unwrap();
-        let portions: Vec<Portion<'_>> = batches.iter().flat_map(|b| to(b).into_values()).collect();
+        let portions: Vec<_> =
+            batches.iter().filter_map(|batch| Portion::whole(batch, 7)).collect();
         let mut bytes = Vec::new();
         write(&portions, &mut bytes).unwrap();
         bytes

@@ -87,7 +87,7 @@ pub struct RecordCounts {
     pub failed: u64,
     /// Parsed records that no parser or rule covers.
     pub unsupported: u64,
-    /// The unsupported records that come from routine programs. Older nodes do not report them.
+    /// The unsupported records that come from routine programs.
     #[serde(default)]
     pub routine: u64,
 }

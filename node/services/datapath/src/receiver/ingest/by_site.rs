@@ -28,7 +28,6 @@ use domain::mutants::{Mutant, is_live};
 use domain::{Event, Text, lock};
 use futures_util::future::try_join_all;
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::slice;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
@@ -57,14 +56,13 @@ fn split_by_route<'a>(
 ) -> BTreeMap<usize, Vec<Portion<'a>>> {
     let route = |event: &Event| {
         let is_new = event.position.offset >= from;
-        Ok::<_, Infallible>(is_new.then(|| layout.index_of(event) as u64))
+        is_new.then(|| layout.index_of(event))
     };
 
     let mut portions: BTreeMap<usize, Vec<Portion<'a>>> = BTreeMap::new();
     for PositionedBatch { batch, start } in batches {
-        let Ok(split) = split_by(batch, *start, route);
-        for (index, portion) in split {
-            portions.entry(index as usize).or_default().push(portion);
+        for (index, portion) in split_by(batch, *start, route) {
+            portions.entry(index).or_default().push(portion);
         }
     }
     portions
@@ -89,17 +87,10 @@ where
 }
 
 impl Ingest {
-    /// Returns the site for a request, or `None` if events are still routed by entity. A site that
-    /// the sender has named always applies, so that its events wait instead of leaving their
-    /// region.
-    pub fn choose_site(&self, choice: Option<SiteChoice>) -> Option<SiteChoice> {
-        let default = || SiteChoice::new(self.view.default_site());
-        choice.or_else(|| self.view.has_sites().then(default))
-    }
-
-    /// Like [`Self::choose_site`], for a request with this priority.
-    pub fn prioritize(&self, choice: Option<SiteChoice>, priority: Priority) -> Option<SiteChoice> {
-        self.choose_site(choice).map(|choice| SiteChoice { priority, ..choice })
+    /// Returns the site for a request with this priority: the sender's choice, or else the default.
+    pub fn choose_site(&self, choice: Option<SiteChoice>, priority: Priority) -> SiteChoice {
+        let choice = choice.unwrap_or_else(|| SiteChoice::new(self.view.default_site()));
+        SiteChoice { priority, ..choice }
     }
 
     /// Fails while the tenant is ahead of its quota.
@@ -122,10 +113,7 @@ impl Ingest {
     /// Waits until the quota allows more records, and a site and its divisions have owners that
     /// this node can reach. Requests do so before they take a permit, so that those of one site
     /// cannot starve the others.
-    pub async fn wait_for_owners(&self, choice: Option<&SiteChoice>) -> Result<(), String> {
-        let Some(SiteChoice { site, .. }) = &self.choose_site(choice.cloned()) else {
-            return Ok(());
-        };
+    pub async fn wait_for_owners(&self, site: &str) -> Result<(), String> {
         let attempt = || async {
             self.check_quota()?;
             for route in &self.routes(site)? {
@@ -149,7 +137,7 @@ impl Ingest {
 
     /// Returns whether the site has an owner in another region while this region can reach no
     /// other. Waiting for a failover is then futile.
-    pub fn is_cut_off_from(&self, site: Option<&str>) -> bool {
+    pub fn is_cut_off_from(&self, site: &str) -> bool {
         let region = self.view.region();
         if !self.view.is_detached()
             || self.view.live_peers().iter().any(|peer| peer.region != region)
@@ -158,7 +146,7 @@ impl Ingest {
         }
 
         let peers = self.view.peers();
-        let routes = self.view.site_routes(site.unwrap_or(&self.view.default_site()));
+        let routes = self.view.site_routes(site);
         let mut owners = routes.iter().filter_map(|route| route.owner.as_ref());
         owners
             .any(|owner| peers.iter().any(|peer| peer.node == owner.node && peer.region != region))
@@ -172,7 +160,7 @@ impl Ingest {
         Ok(is_local.then(|| SiteTarget {
             is_replay: choice.is_replay,
             priority: choice.priority,
-            ..self.target(route, &Layout::new(&*self.view, &routes), SITE_INDEX)
+            ..self.target(route, &Layout::new(&routes), SITE_INDEX)
         }))
     }
 
@@ -184,7 +172,7 @@ impl Ingest {
     ) -> Result<Option<SiteTarget>, String> {
         let attempt = || async {
             let Some(target) = self.local_target(choice)? else { return Ok(None) };
-            match self.local.analyze(Some(target), Durability::Local, Vec::new()).await {
+            match self.local.analyze(target, Durability::Local, Vec::new()).await {
                 DataResponse::Analyzed => Ok(Some(target)),
                 _ => Err(format!("site {} is not ready on this node", choice.site)),
             }
@@ -210,7 +198,7 @@ impl Ingest {
         sources: &[SourceRange<'_>],
     ) -> Result<Vec<AnalyzedBy>, String> {
         let routes = self.routes(&choice.site)?;
-        let layout = Layout::new(&*self.view, &routes);
+        let layout = Layout::new(&routes);
         let target = |index: usize| SiteTarget {
             is_replay: choice.is_replay,
             priority: choice.priority,
@@ -219,7 +207,7 @@ impl Ingest {
         let Routing { mut portions, analyzed, bypassed } =
             self.route(choice, &routes, &layout, sources)?;
 
-        let sharing = (layout.is_linked() && Layout::is_supported(&*self.view))
+        let sharing = (layout.is_linked() && Layout::is_tracked())
             .then(|| Sharing::new(choice, &layout, sources, &lock(&self.delivered_news)));
 
         // The site correlates its divisions' matches, and its ledger covers the whole source, so
@@ -235,7 +223,7 @@ impl Ingest {
                 }
 
                 let owner = self.current_owner(&routes[index])?;
-                let mut message = self.message_for(owner, Some(target(index)), durability, &own)?;
+                let mut message = self.message_for(owner, target(index), durability, &own)?;
                 if let Some(copies) = copies {
                     message = self.with_copies(message, target(index), copies)?;
                 }
@@ -327,7 +315,7 @@ impl Ingest {
     ) -> Result<(), String> {
         let attempt = || async {
             let routes = self.routes(&choice.site)?;
-            let layout = Layout::new(&*self.view, &routes);
+            let layout = Layout::new(&routes);
             // The site goes last, as in `deliver_once`. Only its entry counts the events.
             for (index, route) in routes.iter().enumerate().rev() {
                 let events = if index == SITE_INDEX { range.events } else { 0 };
@@ -344,7 +332,7 @@ impl Ingest {
     /// Outside a divided layout, a site has the whole source. A division, which is a route with
     /// networks, then uses its workload.
     fn target(&self, route: &SiteRoute, layout: &Layout, index: usize) -> SiteTarget {
-        let slice = if layout.is_divided() && Layout::is_supported(&*self.view) {
+        let slice = if layout.is_divided() && Layout::is_tracked() {
             layout.slice(index)
         } else if route.networks.is_empty() {
             WHOLE_SOURCE
@@ -395,7 +383,9 @@ impl Ingest {
         } else if self.view.has_sites() {
             Err(format!("site {site} does not exist yet; see `watchfire site list`"))
         } else {
-            Err(format!("site {site} is unavailable until all members support sites"))
+            Err(format!(
+                "site {site} is unavailable until all members have started with this release"
+            ))
         }
     }
 

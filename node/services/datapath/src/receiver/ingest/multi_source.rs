@@ -2,7 +2,7 @@
 //! events in time order and commits once, however finely the logs are interleaved.
 //!
 //! The request is acknowledged in full or not at all. If it is refused, the sender retries each
-//! source separately, which is also compatible with older nodes.
+//! source separately.
 //!
 //! The payload is the concatenation of one *section* per source. An event's *weight* is its
 //! estimated size after decoding.
@@ -18,30 +18,26 @@ use archive::PositionedBatch;
 use domain::Text;
 use parsers::DecoderOptions;
 use std::sync::Arc;
-use tokio::time::timeout;
 use tracing::Instrument as _;
 
 impl Ingest {
     /// Has the events of several streams analyzed, in messages that each cover about the same time
     /// in all of them.
     pub async fn analyze_merged(
-        self: &Arc<Self>,
-        site: Option<SiteChoice>,
+        &self,
+        site: &SiteChoice,
         durability: Durability,
         streams: &[SourceRange<'_>],
     ) -> Result<(), String> {
-        let Some(site) = self.choose_site(site.clone()).filter(|_| streams.len() > 1) else {
-            for (stream, batches) in streams {
-                self.analyze(site.clone(), stream, durability, batches).await?;
-            }
-            return Ok(());
-        };
+        if let [(stream, batches)] = streams {
+            return self.analyze(site, stream, durability, batches).await.map(drop);
+        }
 
         let mut remaining = streams.to_vec();
         while remaining.iter().any(|(_, batches)| !batches.is_empty()) {
             let message = take_earliest(&mut remaining);
             let span = ingest_span(message.iter().flat_map(|(_, batches)| *batches));
-            self.deliver(&site, APPEND_TIMEOUT, durability, &message).instrument(span).await?;
+            self.deliver(site, APPEND_TIMEOUT, durability, &message).instrument(span).await?;
         }
         Ok(())
     }
@@ -51,7 +47,7 @@ impl Ingest {
     pub async fn append_many(
         self: &Arc<Self>,
         sender: &str,
-        site: Option<SiteChoice>,
+        site: SiteChoice,
         durability: Durability,
         pieces: Vec<(SourceSection, bool)>,
         bytes: &[u8],
@@ -62,17 +58,9 @@ impl Ingest {
             Err(reason) => return DataResponse::Refused(reason),
         };
 
-        let analysis = async {
-            // Without a site, each event goes to the node that owns its entity.
-            let Some(site) = self.choose_site(site.clone()) else {
-                let analyzed =
-                    timeout(APPEND_TIMEOUT, self.deliver_many_by_entity(durability, &sections));
-                return analyzed.await.unwrap_or(Err("timed out waiting for analysis".into()));
-            };
-            let sources: Vec<_> =
-                sections.iter().map(|(source, decoded)| (source, &decoded.batches[..])).collect();
-            self.deliver(&site, APPEND_TIMEOUT, durability, &sources).await
-        };
+        let sources: Vec<_> =
+            sections.iter().map(|(source, decoded)| (source, &decoded.batches[..])).collect();
+        let analysis = self.deliver(&site, APPEND_TIMEOUT, durability, &sources);
 
         let span = ingest_span(sections.iter().flat_map(|(_, decoded)| &decoded.batches));
         // A sorted stream holds a log's events in time order, under a name with a suffix. The
@@ -80,7 +68,7 @@ impl Ingest {
         let logs = sections.iter().filter(|(source, _)| !is_sorted_stream(source));
         let received: Vec<_> = logs.map(|(source, decoded)| decoded.received(source)).collect();
         let analysis = analysis.instrument(span);
-        let analyzed = match self.archive_append(site.as_ref(), &received, analysis).await {
+        let analyzed = match self.archive_append(&site, &received, analysis).await {
             Ok(analyzed) => analyzed,
             Err(reason) => return DataResponse::Retry(reason),
         };
@@ -88,7 +76,7 @@ impl Ingest {
         let mut outcomes = Vec::with_capacity(sections.len());
         for ((source, decoded), analyzed_by) in sections.iter().zip(analyzed) {
             if !is_sorted_stream(source) {
-                self.count(sender, source, site.as_ref(), decoded);
+                self.count(sender, source, &site, decoded);
             }
             outcomes.push(acknowledged(&decoded.decoder, analyzed_by));
         }

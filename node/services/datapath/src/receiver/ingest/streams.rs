@@ -94,16 +94,13 @@ impl Ingest {
         &self,
         sender: String,
         budget: &SenderBudget,
-        site: Option<SiteChoice>,
+        site: SiteChoice,
         start: StreamStart,
     ) -> DataResponse {
         let StreamStart { source, options, from, until } = start;
         if let Err(reason) = check_names([&source].into_iter()) {
             return DataResponse::Refused(reason);
         }
-        let Some(site) = site else {
-            return DataResponse::Refused("a stream needs a site".into());
-        };
         if self.view.quotas().is_some_and(|quotas| quotas.records_per_second < MIN_STREAM_QUOTA) {
             return DataResponse::Refused("the quota is too low for a stream".into());
         }

@@ -7,7 +7,6 @@ use crate::tests::{TestNode, closed, record};
 use actors::ports::Clock;
 use cluster::replication::ReplicatedFinding;
 use cluster::topology::{ClusterView, Owner, Peer, WorkloadRegions};
-use coordination::features::Feature;
 use coordination::findings::TriageUpdate;
 use domain::terms::{TermKind, TermRank};
 use domain::{Classification, Filing, Severity, Timestamp};
@@ -363,9 +362,6 @@ async fn prompt_snapshot_during_a_regrouping_is_the_previous_one() {
 #[tokio::test(flavor = "multi_thread")]
 async fn prompt_snapshot_is_available_after_a_comment() {
     let sender = Sender::of_incidents().await;
-    while !sender.node.running.member.supports(Feature::Incidents) {
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
     sender.receive(scan(Severity::High)).await;
     let incidents = &sender.node.service.deps.incidents;
     let id = incidents.snapshot().await.unwrap().list.incidents[0].id;

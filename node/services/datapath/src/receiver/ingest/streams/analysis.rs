@@ -141,7 +141,7 @@ async fn analyze(
     // These steps come first, so that the engine can take the events instead of copies. The shards
     // are busy with earlier parts meanwhile.
     let received = [Received { source, batches: &batches, notes: &notes }];
-    ingest.archive_only(Some(site), &received).await.ok()?;
+    ingest.archive_only(site, &received).await.ok()?;
     ingest.stats.quality.observe_streamed(sender, source, &batches);
 
     let batches = for_owner(batches, site.sorted_until.get(source).copied().unwrap_or(0));
