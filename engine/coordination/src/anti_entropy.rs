@@ -9,13 +9,9 @@
 //! has more to send.
 //!
 //! The records are divided into *partitions*, and each partition into *buckets*. A *digest* is a
-//! hash over all records in one of them. A replica's *floor* is the time up to which it has removed
-//! closed findings, and no longer accepts them.
+//! hash over all records in one of them.
 //!
 //! An exchange is bounded in size. The next exchange finds any remaining differences.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
 
 use crate::clock::HybridClock;
 use crate::digest::{BucketId, FANOUT};

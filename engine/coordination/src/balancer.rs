@@ -13,8 +13,7 @@
 //! ownership handover, so each must have a minimum gain, a round has few of them, and a workload
 //! that just moved has a cooldown. Workloads without a healthy owner are left to failover.
 //!
-//! *Demand* is a workload's load, and a node's *fill* is its load as a share of its capacity. Each
-//! workload has a *home* region, and a *failover* region that takes over from it.
+//! *Demand* is a workload's load, and a node's *fill* is its load as a share of its capacity.
 
 mod score;
 

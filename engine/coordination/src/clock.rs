@@ -1,8 +1,5 @@
 //! Hybrid logical clocks (Kulkarni, Demirbas, Madappa, Avva, Leone: "Logical physical clocks",
 //! OPODIS 2014). Their stamps are unique, respect causality and stay close to wall time.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
 
 use domain::Timestamp;
 use domain::mutants::{Mutant, is_live};

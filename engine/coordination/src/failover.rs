@@ -5,12 +5,8 @@
 //! to a fixed point: after the plan is applied, the same conditions yield an empty plan. Healthy
 //! placements are never touched.
 //!
-//! *Shared* workloads are those that belong to no site. Each has a *home* region and a *failover*
-//! region, and a region *has its state* if it holds a recent checkpoint. An *orphan* is a workload
-//! without a healthy owner.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
+//! A region *has the state* of a workload if it holds a recent checkpoint. An *orphan* is a
+//! workload without a healthy owner.
 
 mod plan;
 

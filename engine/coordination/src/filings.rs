@@ -1,6 +1,6 @@
 //! A node's replica of the findings' filings, with the digests by which replicas are compared.
 //!
-//! A *filing* holds the names by which a finding is grouped and searched. It is a CRDT.
+//! Each filing is a CRDT.
 
 use crate::change_feed::ChangeFeed;
 use crate::findings::limits::MAX_RECORDS;

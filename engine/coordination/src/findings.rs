@@ -7,10 +7,6 @@
 //!
 //! Garbage collection removes findings that were closed before an agreed time, the *floor*. Each
 //! change gets a local *sequence number*, by which it tells whether all peers have a record.
-//! *Digests* are XORs of record hashes per range of IDs (*bucket*), by which replicas are compared.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
 
 mod counts;
 mod erase;

@@ -1,8 +1,7 @@
 //! The placement model shared by failover and the balancer: node eligibility, utilization, and the
 //! regions that have a workload's state.
 //!
-//! A *subject* here is a node or a whole region. A *checkpoint* is a saved copy of a workload's
-//! state, from which a new owner resumes. *Failback* returns work to its home region.
+//! A *subject* here is a node or a whole region. *Failback* returns work to its home region.
 
 use crate::agreement::Subject;
 use crate::control_log::{ControlLog, Workload};

@@ -5,10 +5,10 @@
 //! can enable automatic promotion with a flag ([`auto_flag`]); otherwise each promotion needs a
 //! command.
 //!
-//! The stages are *shadow* (scored without effect), *canary* (in use in one region) and *active*.
-//! A bundle's `since` is the log index of its last change of stage, and a node is *ready* once it
-//! has loaded the bundle. In a region's totals, `pairs` counts the rows that both bundles scored,
-//! `with` the verdicts that the candidate produced, and `using` the nodes that use it.
+//! The stages are shadow, canary and active. A bundle's `since` is the log index of its last change
+//! of stage, and a node is *ready* once it has loaded the bundle. In a region's totals, `pairs`
+//! counts the rows that both bundles scored, `with` the verdicts that the candidate produced, and
+//! `using` the nodes that use it.
 
 mod evidence;
 pub mod limits;

@@ -1,14 +1,12 @@
 //! Places sites: creates the default ones, chooses their failover regions, plans takeovers, and
-//! balances the sites of each region by measured load. A *site* is a set of logs that one node
-//! analyzes together.
+//! balances the sites of each region by measured load.
 //!
 //! Load only selects the node within a region, unless a site has opted in to [`overflow`]. A site
 //! is indivisible, so a busy one may fit nowhere, and it must still fail over and return.
 //!
-//! A site runs in its *home* region if it can. Its *failover* region receives its checkpoints and
-//! takes over first. *Residency* is the site's rule about which regions may hold its events.
-//! *Failback* is the return home. *Demand* is a site's load, and `fill_with` gives a node's
-//! utilization in percent after adding a demand.
+//! A site runs in its home region if it can. Its failover region receives its checkpoints and takes
+//! over first. *Residency* is the site's rule about which regions may hold its events. `fill_with`
+//! gives a node's utilization in percent after adding a demand.
 
 pub mod overflow;
 

@@ -1,14 +1,13 @@
 //! Defines the cluster's shared workloads and assigns their home and failover regions.
 //!
-//! There are [`WORKLOADS`] workloads with equal, contiguous shard ranges. A region is *open* if it
-//! has an admitted node. A region receives an equal share of the workloads when it opens. Homes are
-//! not rebalanced afterwards, so manual placements persist. A workload's failover region is another
-//! open region, varied within each home region so that its load spreads out on failure. A workload
-//! keeps its home even if that region closes: failover places it elsewhere, and the region may
-//! return.
+//! There are [`WORKLOADS`] workloads with equal, contiguous shard ranges in the control log's
+//! routing table. A region is *open* if it has an admitted node. A region receives an equal share
+//! of the workloads when it opens. Homes are not rebalanced afterwards, so manual placements
+//! persist. A workload's failover region is another open region, varied within each home region so
+//! that its load spreads out on failure. A workload keeps its home even if that region closes:
+//! failover places it elsewhere, and the region may return.
 //!
-//! *Shared* workloads are those that belong to no site. *Shard* here means a cluster-wide partition
-//! of the entities by hash.
+//! *Shared* workloads are those that belong to no site.
 
 use crate::control_log::{Command, ControlLog, Workload};
 use domain::Text;

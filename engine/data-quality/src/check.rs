@@ -1,9 +1,9 @@
 //! A single data quality check, and the list of issues that checks report.
 //!
-//! A check compares one field of each record with the *baseline*, the first records of its source.
-//! A record that deviates is a *violation*. Some are normal, so a statistical test, the rate
-//! detector, decides when there are too many. Its alarm opens an *issue*, which is updated until
-//! the rate recovers. The *presence mask* has one bit for each field that a record has.
+//! A check compares one field of each record with its source's baseline. A record that deviates is
+//! a *violation*. Some are normal, so a statistical test, the rate detector, decides when there are
+//! too many. Its alarm opens an *issue*, which is updated until the rate recovers. The *presence
+//! mask* has one bit for each field that a record has.
 
 use super::fields::Reading;
 use super::issue::{QualityChange, QualityIssue};

@@ -1,11 +1,10 @@
 //! Data quality monitoring of one event class from one source.
 //!
-//! An *observation* is a record that sampling has selected. The first ones form the *baseline*,
-//! from which *checks* are derived, such as that a field is present or within a range. A check is
-//! *idle* while it has no evidence of a change, and reports an *issue* if it fails too often.
+//! An *observation* is a record that sampling has selected. A check is *idle* while it has no
+//! evidence of a change.
 //!
-//! A record's *kind*, such as a rejected TCP connection, has a *shape*: the fields that it always
-//! has, which can go *missing*, and those that it often has, which can *vanish*.
+//! Each kind of record has a *shape*: the fields that it always has, which can go *missing*, and
+//! those that it often has, which can *vanish*.
 
 use super::check::{Check, Condition, IssueLog, Observation};
 use super::fields::{Reading, Readings};

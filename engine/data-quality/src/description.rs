@@ -1,7 +1,6 @@
 //! Describes changes in a source's data quality.
 //!
-//! The monitor takes a source's first records as its baseline, and raises an *issue* when later
-//! ones differ, as when a field disappears. `before` and `usual` are values of that baseline.
+//! `before` and `usual` are values of the source's baseline.
 
 use crate::{QualityChange, QualityIssue};
 use domain::{EventClass, Timestamp};

@@ -1,7 +1,6 @@
 //! The monitored fields of each event class, and their values in a record.
 //!
-//! *Typed* fields are members of an event or its body, and *untyped* ones are in its `extra` list.
-//! A record's *kind*, such as a rejected TCP connection, decides which fields it should have.
+//! A record's kind decides which fields it should have.
 
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;

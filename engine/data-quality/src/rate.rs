@@ -7,9 +7,9 @@
 //! framework for sequential change detection", 2022). Observations need not be independent,
 //! provided that each one's conditional probability is within the tolerance.
 //!
-//! A *violation* is a record that fails a data quality check. A bet's *wealth* is the likelihood
-//! ratio of its rate to the tolerated one. It starts at 1, grows with each violation and shrinks
-//! with every other record. The bet is *ruined* when it is back at 1.
+//! A bet's *wealth* is the likelihood ratio of its rate to the tolerated one. It starts at 1, grows
+//! with each violation and shrinks with every other record. The bet is *ruined* when it is back at
+//! 1.
 
 use domain::Timestamp;
 

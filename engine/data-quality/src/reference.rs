@@ -1,11 +1,7 @@
 //! Collects a source's baseline and derives the checks from it.
 //!
 //! A field is identified by its *bit* in a presence mask: first the typed fields of the event
-//! class, then other logged fields from `FIRST_EXTRA`. A record's *kind*, such as a rejected TCP
-//! connection, decides which fields it should have.
-//!
-//! The *baseline* consists of the first sampled records. A *check* counts the later records that
-//! deviate from it, its *violations*, and raises an alarm if their rate exceeds a tolerated one.
+//! class, then other logged fields from `FIRST_EXTRA`.
 
 use super::check::{Check, Condition, ValueRange};
 use super::fields::{

@@ -3,9 +3,8 @@
 //! A flood becomes one finding about its target, not one per source. When the table is under
 //! pressure, the class and sender that fill it share one overflow finding per hour.
 //!
-//! A *crowd* is an entity that stands for many sources, such as those of a flood. An *overflow
-//! finding* is that of a crowd without a target. A *quota* divides the table among *holders*:
-//! combinations of log source, class and severity.
+//! An *overflow finding* is that of a crowd without a target. A *quota* divides the table among
+//! *holders*: combinations of log source, class and severity.
 //!
 //! A *sender* is the log source that delivered an event, whereas an attack's *source* is the
 //! attacker's address. A finding is *open* while it is in the table and can still gain events.

@@ -1,11 +1,7 @@
 //! The full explanation of a stored verdict: the voters' decision paths, the nearest benign rows,
 //! and a counterfactual. It is computed on demand, because it costs about a thousand scorings.
 //!
-//! A *row* holds the features of one event. A *replay* is a stored copy of an event's model inputs,
-//! from which it can be scored again. It is scored as a *block* of one row, hence the index 0. A
-//! *counterfactual* is a set of changes that would make the row benign. A *tail* is a calibrated
-//! score: −log10 of the share of benign events that score at least as high. The *budget* is the
-//! accepted rate of false positives.
+//! The verdict's replay is scored as a block of one row, hence the index 0.
 
 use crate::ensemble::{detectors_for, thresholds};
 use crate::explain::{Error, replay_block, rescore};

@@ -4,11 +4,8 @@
 //! missing or abstains, the other two must agree. With fewer than two voters, the rules decide
 //! alone and the verdict records that. This is model voting, not distributed consensus.
 //!
-//! A *tail* is −log10 of the probability that a benign event scores at least as high.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A row's
-//! *position* is its index among all of the shard's rows in the batch. A *ballot* is one voter's
-//! tail, or the reason why it has none.
+//! A row's *position* is its index among all of the shard's rows in the batch. A *ballot* is one
+//! voter's tail, or the reason why it has none.
 //!
 //! The *supervised* (`Labelled`) detector learns from labelled attacks. It is not one of the three
 //! voters, and has its own weight in the blend. A threshold has two scales: `raw` applies to the

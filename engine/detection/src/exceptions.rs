@@ -4,9 +4,8 @@
 //! and votes that an exception does not cover can still flag it. Exceptions expire by event time,
 //! so a log yields the same findings whenever and wherever it is analyzed.
 //!
-//! An *exception* silences known activity. Its scope is any combination of a host, an account, an
-//! address and a search filter. It lists the rules to suppress, where `MODELS` stands for the
-//! models' vote.
+//! An exception's scope is any combination of a host, an account, an address and a search filter.
+//! It lists the rules to suppress, where `MODELS` stands for the models' vote.
 
 mod finding;
 

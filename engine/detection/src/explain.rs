@@ -1,9 +1,5 @@
 //! Verdict explanations: the features that raised the voters' scores, their benign baselines, and
 //! the inputs needed to re-score the event.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *replay*
-//! is a stored copy of an event's model inputs, from which it can be scored again. An *example* is
-//! a flagged event that is stored with its finding.
 
 use crate::ensemble::{detectors_for, inputs_hash};
 use crate::summary::summarize;

@@ -6,10 +6,6 @@
 //! threshold. Labels are always applied to the bundle as trained, so they can be changed or
 //! removed. Similar rows are not suppressed, so a false positive far above the threshold is
 //! reported again.
-//!
-//! A *label* is an analyst's judgment of a finding, with some of its events as *examples*. A
-//! *replay* is a stored copy of an event's model inputs, from which it can be scored again. A
-//! *tail* is a calibrated score: −log10 of the share of benign events that score at least as high.
 
 use crate::dossier::tails;
 use crate::explain::{self, replay_block};

@@ -5,9 +5,8 @@
 //! message, a *batch index* the original batch, and a `position` the rows of one shard.
 //!
 //! Each shard sends its *part* of a batch, and the batch is *finalized* once all parts and all
-//! earlier batches are in. A *correlation* is a rule over several events, an *exception* a user's
-//! suppression, and an *example* a flagged event that is stored with its finding. The *digest*
-//! lists unusual events of devices that the models were not trained on.
+//! earlier batches are in. The *digest* lists unusual events of devices that the models were not
+//! trained on.
 
 mod alerts;
 mod causes;

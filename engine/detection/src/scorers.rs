@@ -1,7 +1,6 @@
 //! Runs one detector on one shard, with a scorer per event class and bundle.
 //!
-//! A *scorer* runs one trained model and may cache state per entity. A *row* holds the features of
-//! one event, and a *block* the rows of one event class.
+//! A *scorer* runs one trained model and may cache state per entity.
 
 use crate::ensemble::{DetectorResults, detectors_for};
 use domain::verdict::Absence;

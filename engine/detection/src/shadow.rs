@@ -1,9 +1,5 @@
 //! Shadow scoring: re-scores already analyzed rows with another bundle, with no side effects.
 //! Features do not depend on the bundle, so the full entity history applies.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. *Encoding* a
-//! block turns its raw numbers and hashed categories into the scaled columns that models read,
-//! numbers first.
 
 use crate::ensemble::Ensemble;
 use crate::scorers::{Scorers, score_all};

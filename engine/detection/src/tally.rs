@@ -1,7 +1,5 @@
 //! Verdict statistics for reports: by severity, source, missing voter, event time, score, entity
-//! and ground-truth label. All counters are bounded.
-//!
-//! Scores are *tails*: −log10 of the probability that a benign event scores at least as high.
+//! and ground-truth label. Scores are tails. All counters are bounded.
 
 mod accounts;
 mod digest;

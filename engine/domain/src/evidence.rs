@@ -1,6 +1,6 @@
 //! The evidence of a finding: every rule that matched, with the most severe example of each.
 //!
-//! A finding may have millions of events, and stores only a few of them in full, its *examples*.
+//! A finding may have millions of events, and stores only a few of them in full, as examples.
 
 use crate::limits::{FIRST_EXAMPLES, MAX_FINDING_EXAMPLES, MAX_FINDING_RULES};
 use crate::{Example, RuleHit, Severity, Text, Verdict};

@@ -1,4 +1,4 @@
-//! Findings. A finding aggregates the verdicts for one entity, class and hour.
+//! Findings, which aggregate the verdicts for one entity, class and hour.
 
 use crate::entity::Entity;
 use crate::{DetectorKind, Severity, Text, Timestamp};

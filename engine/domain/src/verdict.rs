@@ -1,7 +1,6 @@
 //! Verdicts: the pipeline's result for one event.
 //!
-//! A *voter* is one of the three detectors that score an event's class. It *flags* an event that it
-//! finds anomalous, and the models' verdict needs two such votes.
+//! A voter *flags* an event that it finds anomalous, and the models' verdict needs two such votes.
 
 use crate::{Severity, Text};
 use serde::{Deserialize, Serialize};

@@ -1,9 +1,7 @@
 //! Turns events into the features of one host or account.
 //!
 //! A feature is summed over two windows, the last hour and the last six hours, which move in steps
-//! of ten minutes. A key, such as an address or a service, is *new* at the entity's first use of it
-//! and *young* for the next twelve hours. An external destination is *rare* while few hosts of the
-//! site have used it, and a *call* is a connection to it.
+//! of ten minutes. A *call* is a connection to a rare external destination.
 
 use crate::counter::Counter;
 use crate::features::host::{RARE_MB, RARE_MINUTES, RARE_NAME_DATA, RARE_NAMES};

@@ -1,6 +1,6 @@
 //! A sum over two sliding windows: the last hour, in steps, and the last six hours, in hours.
 //!
-//! A step is ten minutes. Every pair of values has the short window first.
+//! Every pair of values has the short window first.
 
 use crate::time::{HOUR, Step};
 use serde::{Deserialize, Serialize};

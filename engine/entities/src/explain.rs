@@ -1,10 +1,4 @@
 //! Explains the verdict on a window in numbers, and verifies it against the stored models.
-//!
-//! A row describes one host or account, with a column per feature and window. A column's *excess*
-//! is the logarithm of the factor by which it exceeds its own past and its peers.
-//!
-//! A *replay* is a stored copy of an event's model inputs, from which it can be scored again. A
-//! *dossier* is the full explanation of a verdict.
 
 use crate::level::bound;
 use crate::models::{Decision, Models};

@@ -1,8 +1,9 @@
 //! The features of hosts and accounts. Each is counted over one hour and over six hours, which
 //! gives two columns.
 //!
-//! A key is *new* at an entity's first use of it, and *young* for twelve hours afterwards. An
-//! external address or domain is *rare* while few hosts of the site have used it.
+//! A key, such as an address or a service, is *new* at an entity's first use of it, and *young* for
+//! twelve hours afterwards. An external address or domain is *rare* while few hosts of the site
+//! have used it.
 
 use domain::FindingClass::{
     self, Anomaly, BruteForce, Collection, CommandAndControl, DnsTunnel, DomainGeneration,

@@ -7,6 +7,11 @@
 //! and [`Monitor::decide`] reports it if two agree. A window can only grow through an event, so
 //! there are no timers, and every alert has a log record as its evidence.
 //!
+//! Time is counted in *steps* of ten minutes and *blocks* of six hours. A *profile* holds the
+//! windows and baseline of one host or account. Its *row* has a *column* for each feature and
+//! window. A column's *excess* is the logarithm of the factor by which it exceeds its baseline, and
+//! a row's *length* is the Euclidean norm of its excesses.
+//!
 //! The crate performs no I/O. Start reading at [`features`], then at [`monitor`].
 
 mod activity;

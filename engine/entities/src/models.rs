@@ -1,10 +1,8 @@
 //! The three voters for each kind of entity: an isolation forest, the residual of a PCA and a
 //! Gaussian mixture. They learn which excesses are common, from the peaks of clean blocks.
 //!
-//! A *block* is six hours of one entity, and is *clean* if it did not alert. An *excess* is the
-//! logarithm of the factor by which a column exceeds its baseline, and a row's *length* is the
-//! Euclidean norm of its excesses. Calibration turns each voter's score into a *tail*: −log10 of
-//! the false incidents per entity and day that score at least as high.
+//! Calibration turns each voter's score into a tail, which here is −log10 of the false incidents
+//! per entity and day that score at least as high.
 
 mod calibration;
 mod mixture;

@@ -1,12 +1,7 @@
 //! The state machine of entity-window detection, for all sites of a node.
 //!
-//! A *row* holds an entity's counts over the last hour and six hours, and its *length* measures how
-//! far they exceed their baselines. Baselines are kept in *blocks* of six hours.
-//!
-//! A *profile* holds the windows and baseline of one host or account. A *snapshot* is the part of a
-//! bundle with trained models and profiles. A *weak signal* is a score just below the alert
-//! threshold. A *checkpoint* copies changed state, so that analysis can continue after a restart or
-//! on another node.
+//! A *snapshot* is the part of a bundle with trained models and profiles. A *weak signal* is a
+//! score just below the alert threshold.
 
 use crate::Error;
 use crate::explain;

@@ -1,8 +1,5 @@
 //! Peer groups and their baselines. Hosts form one group. Service accounts form another, and the
 //! other accounts are clustered by their activity.
-//!
-//! A *profile* holds the windows and baseline of one host or account. Its peaks are stored as
-//! *levels*, 16 times their natural logarithm, with one *column* per feature and window.
 
 use crate::features::Kind;
 use crate::level::{Level, SCALE};

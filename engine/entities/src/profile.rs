@@ -1,11 +1,7 @@
 //! The state of one host or account: its windows, and the peaks that they reached in the past.
 //!
-//! Time is counted in steps of ten minutes. A *column* is one feature over one of the two windows,
-//! of one and six hours. A *level* is its value on a logarithmic scale, and `bound` converts a
-//! level back to a value. A block is *clean* unless it is tainted.
-//!
-//! A *block* is six hours of the entity's past. It is *tainted* if the entity alerted in it, which
-//! keeps the attack out of the baseline, and *released* if an analyst judged that alert harmless.
+//! A block is *tainted* if the entity alerted in it, which keeps the attack out of the baseline,
+//! and *released* if an analyst judged that alert harmless. It is *clean* unless it is tainted.
 
 use crate::activity::Activity;
 use crate::features::{Kind, MAX_FEATURES};

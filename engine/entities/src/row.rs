@@ -1,9 +1,6 @@
 //! The input of the voters: an entity's windows, and how far each exceeds its baselines.
 //!
-//! The voters are the three models that score a host or account. Each feature, such as failed
-//! connections, is summed over two windows: the last hour and the last six hours. Baselines are
-//! stored as *levels*, a logarithmic scale of one byte: `level` converts a value to it, and `bound`
-//! converts back.
+//! Baselines are stored as levels: `level` converts a value to one, and `bound` converts back.
 
 use crate::counter::SPAN_HOURS;
 use crate::features::{Feature, Kind};

@@ -1,13 +1,9 @@
 //! The windows, baselines and models of one site. Sites share nothing, because their private
 //! addresses may overlap.
 //!
-//! Time is counted in steps of ten minutes and blocks of six hours. A *row* has two adjacent
-//! columns per feature, for the last hour and the last six hours. Its *length* measures how far
-//! they exceed their baselines.
+//! A row has two adjacent columns per feature, for the last hour and the last six hours.
 //!
-//! A *profile* holds the windows and baseline of one host or account. An entity is *established*,
-//! and can be scored, once it has been known for a working day. A column's *excess* is the
-//! logarithm of the factor by which it exceeds its baseline.
+//! An entity is *established*, and can be scored, once it has been known for a working day.
 
 mod clock;
 mod routing;

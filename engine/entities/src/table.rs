@@ -1,8 +1,4 @@
 //! The profiles of one site, in bounded memory.
-//!
-//! A *profile* holds the windows and baseline of one host or account. A *step* is ten minutes of
-//! event time. A *checkpoint* copies changed state, so that analysis can continue after a restart
-//! or on another node.
 
 use crate::features::Kind;
 use crate::profile::Profile;

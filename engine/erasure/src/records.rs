@@ -1,9 +1,7 @@
 //! Applies erasures to findings and to what belongs to them.
 //!
-//! An *erasure* orders the deletion of a name's data up to some time, and *covers* the data that
-//! must go. A legal *hold* on another name in the same record overrides it. An *example* is an
-//! event that is kept with a finding, and a *label* is an analyst's classification with such
-//! examples. The erasures *reach* a time if any of them can cover data of that time or later.
+//! A legal hold on another name in the same record overrides an erasure. The erasures *reach* a
+//! time if any of them can cover data of that time or later.
 
 use crate::{Erasures, UNDATED};
 use domain::entity::Entity;

@@ -6,11 +6,6 @@
 //!
 //! Evidence and risk are measured in nats: an observation of probability p is worth −ln p.
 //! Subtracting ln 2 leaves nothing of those that are at least 50% likely.
-//!
-//! A `window` argument holds the event's counts of recent activity, which rules and models read. A
-//! `RotatingWindow` has the current period in `now` and the previous one in `before`, and a
-//! `DistinctSketch` estimates a number of distinct hashes. A *late* event arrived well after newer
-//! ones from its host.
 
 use crate::default_accounts::is_default_account;
 use crate::geo::{self, GeoPoint};

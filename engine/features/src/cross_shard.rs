@@ -5,14 +5,10 @@
 //! This module also determines which events are late.
 //!
 //! Throughout, `owner` is the checkpoint group of the event's entity as a one-bit mask, which is
-//! recorded with each entry that the event changes. A *cohort* is a share of the tables' capacity.
-//! An entry has several *timelines*, so that a backfill or a wrong clock gets windows of its own.
-//! The *prevalence* of a server or program is the share of the site's hosts that use it.
+//! recorded with each entry that the event changes. The *prevalence* of a server or program is the
+//! share of the site's hosts that use it.
 //!
-//! A `window` argument holds the event's counts of recent activity, which rules and models read. A
-//! `RotatingWindow` has the current period in `now` and the previous one in `before`, and a
-//! `DistinctSketch` estimates a number of distinct hashes. Some tables hold several kinds of
-//! entries, whose keys are kept apart by *salts*.
+//! Some tables hold several kinds of entries, whose keys are kept apart by *salts*.
 //!
 //! A *checkpoint group* is one of the fixed partitions of entities in which state is saved. `touch`
 //! returns the entry that an event counts in, which it creates if necessary and marks as changed.

@@ -1,15 +1,9 @@
 //! Per-shard entity state, and the extraction of feature blocks from a shard's rows of a batch.
 //!
-//! A *hot* entity has full windows. Many more keep a *compact* state, which survives their
-//! eviction. A *pair* is a source's traffic to one server and port. Table updates take a key and
-//! then the ID of the owning entity, by which checkpoints are divided.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *token* is
-//! a small integer that summarizes an event for the sequence detector, and a *history* is the
-//! entity's preceding tokens. A `window` argument holds the event's counts of recent activity,
-//! which rules and models read. An entry has several *timelines*, so that a backfill or a wrong
-//! clock is counted apart. A *cohort* is a kind of traffic whose entries are evicted first if it
-//! fills most of a table.
+//! A *hot* entity is in the bounded table of recently active ones, and has full windows. Many more
+//! keep a *compact* state, which survives their eviction. A *pair* is a source's traffic to one
+//! server and port. Table updates take a key and then the ID of the owning entity, by which
+//! checkpoints are divided.
 
 mod checkpoint;
 

@@ -1,9 +1,7 @@
 //! Connects flood measurements to findings. The feature stage sets the `window.flood.*` fields. A
 //! rule that matches on them reports the flood's target, because the sources may be forged.
 //!
-//! A *hit* is a rule's match on one event, with the fields that matched. A *vector* is a kind of
-//! flood, such as SYN or UDP. A *crowd* is an entity that stands for many sources, such as those of
-//! a flood.
+//! A *vector* is a kind of flood, such as SYN or UDP.
 
 use crate::window_fields::{WINDOW_PREFIX, WindowField, WindowValues};
 use domain::event::Protocol;

@@ -3,6 +3,8 @@
 //! Each node has one [`CrossShardState`], which sees every event first. Each shard has a
 //! [`Featurizer`], which owns the state of its entities and survives detector restarts. Windows use
 //! event time. The features do not depend on how the stream is split into batches.
+//!
+//! Throughout, a `window` argument holds the event's window fields, which rules and models read.
 
 pub mod account;
 pub mod cross_shard;

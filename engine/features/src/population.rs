@@ -6,9 +6,7 @@
 //! repeatedly contacting most hosts, and a gateway by contacting more external hosts than one
 //! person would. All of this is learned from traffic and expires within a day.
 //!
-//! Hosts, accounts and programs are passed as hashes. A `RotatingWindow` has the current period in
-//! `now` and the previous one in `before`, and a `DistinctSketch` estimates a number of distinct
-//! hashes. An entry has several *timelines*, so that a backfill or a wrong clock is counted apart.
+//! Hosts, accounts and programs are passed as hashes.
 
 use crate::sketch::{DistinctSketch, RotatingWindow};
 use crate::source_state::{HOUR, TEN_MINUTES};

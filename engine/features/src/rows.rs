@@ -2,9 +2,7 @@
 //!
 //! A row depends only on the event and its window values.
 //!
-//! A *category* is a feature such as the protocol, which is stored as a hash. A `window` argument
-//! holds the event's counts of recent activity, which rules and models read. Each class's function
-//! appends its columns in the order in which `schemas` names them.
+//! Each class's function appends its columns in the order in which `schemas` names them.
 
 pub(crate) mod api_calls;
 pub(crate) mod processes;

@@ -1,6 +1,9 @@
 //! Fixed-size sketches for counts and distinct counts over event-time windows.
 //!
 //! A window has two rotating buckets, so it covers one to two widths. Reads and writes are O(1).
+//!
+//! A `RotatingWindow` has the current period in `now` and the previous one in `before`, and a
+//! `DistinctSketch` estimates a number of distinct hashes.
 
 use domain::Timestamp;
 use domain::entropy::mix64;

@@ -2,11 +2,6 @@
 //!
 //! Hot sources have full windows. An evicted source keeps its compact state, so its baselines and
 //! age survive a flood of new sources.
-//!
-//! A source is *hot* while it is in the bounded table of recently active ones. A `RotatingWindow`
-//! has the current period in `now` and the previous one in `before`, and a `DistinctSketch`
-//! estimates a number of distinct hashes. A *token* is a small integer that summarizes an event for
-//! the sequence detector, and a *history* is the entity's preceding tokens.
 
 use crate::sketch::{DistinctSketch, RotatingWindow};
 use domain::Timestamp;

@@ -1,10 +1,5 @@
 //! Updates a source's windows, with one function per event class. The state is defined in
 //! [`source_state`](super::source_state). Pairs and cross-shard state are updated elsewhere.
-//!
-//! A source here is the host that starts a connection or query, and a *pair* is its traffic to one
-//! host and port. A `window` argument holds the event's counts of recent activity, which rules and
-//! models read. A `RotatingWindow` has the current period in `now` and the previous one in
-//! `before`, and a `DistinctSketch` estimates a number of distinct hashes.
 
 use crate::rows;
 use crate::source_state::{HOUR, MINUTE, SourceState, TEN_MINUTES};

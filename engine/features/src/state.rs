@@ -1,12 +1,10 @@
 //! Incremental checkpoints of entity state, with one entry per table row.
 //!
-//! Take the changed entries at each batch boundary and restore the newest version of each into
-//! empty tables, and the next event yields bit-identical features. An evicted row gets a
-//! *tombstone*, which deletes its entry, so that a checkpoint is no larger than the tables.
-//! Lateness is tracked per source, not per entity, and is not checkpointed.
-//!
-//! A *checkpoint* copies changed state, so that analysis can continue after a restart or on another
-//! node.
+//! An *entry* is the serialized state of one key in one table. Take the changed entries at each
+//! batch boundary and restore the newest version of each into empty tables, and the next event
+//! yields bit-identical features. An evicted row gets a *tombstone*, which deletes its entry, so
+//! that a checkpoint is no larger than the tables. Lateness is tracked per source, not per entity,
+//! and is not checkpointed.
 
 use crate::account::{AccountProfile, AccountState, SiteNovelty};
 use crate::habits::Habits;

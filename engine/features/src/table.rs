@@ -12,7 +12,9 @@
 //! depends on the hasher.
 //!
 //! The `owner` of a change tells a checkpoint where the entry belongs. It is an entity's ID or, for
-//! state that several entities change, a mask of their groups.
+//! state that several entities change, a mask of their groups. `touch` returns the state of a key
+//! in the current site, and inserts the default if there is none. `touch_by` also records the
+//! change for the next checkpoint.
 //!
 //! A *cohort* is a kind of traffic, such as the flows from outside in one log. A site's *salt* is a
 //! constant that is XORed into its keys.

@@ -6,8 +6,6 @@
 //! its own windows, and a time in the future cannot freeze the windows of the present.
 //!
 //! The first timeline has the entity's own key, so ordered logs use one entry each.
-//!
-//! `owner` tells the next checkpoint which entities changed a table entry.
 
 use crate::table::StateTable;
 use domain::entropy::mix64;

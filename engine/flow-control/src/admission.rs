@@ -4,9 +4,6 @@
 //! loses nothing. Events from a source that cannot wait, such as UDP, are shed lowest priority
 //! first and counted by priority and reason. The invariant `offered = accepted + shed` always holds
 //! for each priority. The caller assigns the priorities.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
 
 use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};

@@ -3,9 +3,6 @@
 //! It follows Nygard, "Release It!" (2007), and tracks a failure rate and a slow-call rate over a
 //! rolling time window. The window is a ring of ten buckets, so its size is constant. The breaker
 //! does not cancel calls: record a timed-out call as a failure, with the time waited.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
 
 use domain::entropy::Rng;
 use domain::mutants::{Mutant, is_live};

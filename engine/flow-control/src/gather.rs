@@ -1,5 +1,5 @@
-//! Scatter-gather over voters. A batch completes when each voter has responded, is known to be
-//! down, or has timed out.
+//! Scatter-gather over voters, each of which scores batches on its own thread. A batch completes
+//! when each voter has responded, is known to be down, or has timed out.
 //!
 //! Batches complete in submission order. A voter is late if it has pending work and completes none
 //! of it within the progress timeout, so a voter that is slow under load but progressing is not
@@ -8,9 +8,6 @@
 //!
 //! Each voter has a circuit breaker, so batches do not wait for a voter that keeps failing. A voter
 //! that is late twice in a row is not called until its breaker probes it.
-//!
-//! A *voter* is a detector that scores batches on its own thread. `is_live(Mutant::..)` enables a
-//! deliberate bug for testing the simulations, and is otherwise false.
 
 use crate::breaker::{BreakerConfig, BreakerMetrics, CallOutcome, CircuitBreaker, Permit};
 use domain::mutants::{Mutant, is_live};

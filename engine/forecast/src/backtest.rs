@@ -5,10 +5,8 @@
 //! as in the M4 competition (Makridakis et al., IJF 2020). Imputed values are not scored. Critical
 //! windows are scored over the full horizon and compared with the same hour of the previous week.
 //!
-//! An origin is a point in the past from which a forecast is made and compared with what followed.
 //! A *backtest window* is the forecast from one origin, whereas a *critical window* is a period in
-//! which the values may exceed a threshold. A *baseline* here is a naive method that the model must
-//! beat, and a *band* is a prediction interval. For hourly data, the *short season* is a day.
+//! which the values may exceed a threshold. A *band* is a prediction interval.
 
 use crate::forecast::{Band, Forecast};
 use crate::model::{Error, ForecastConfig, Model};

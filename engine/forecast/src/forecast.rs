@@ -1,8 +1,6 @@
 //! Forecast output: point values, prediction intervals, baselines and the contributing methods.
 //!
-//! A *step* is one interval of the series, counted from the forecast's start. The *residuals* are
-//! the errors of forecasts that were made from past times, the *origins*. Intervals and
-//! probabilities follow from them. A *baseline* is a simple method's forecast, for comparison.
+//! Steps count from the forecast's start. Intervals and probabilities follow from the residuals.
 
 use crate::members::Kind;
 use crate::shift::Shift;

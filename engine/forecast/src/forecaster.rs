@@ -5,8 +5,7 @@
 //! evaluated separately and has its own adaptive intervals (see [`crate::online`]), because the
 //! errors at one lead time do not predict those at another.
 //!
-//! A *step* of a series is one interval, such as an hour, and `day_steps` is their number per day.
-//! A *baseline* here is a simple forecasting method.
+//! `day_steps` is the number of steps per day.
 
 use crate::forecast::{Band, Forecast};
 use crate::members::Kind;

@@ -7,6 +7,13 @@
 //! [`online`] adapts the intervals and tracks the errors. [`windows`] finds critical windows,
 //! [`capacity`] estimates the required capacity, and [`backtest`] measures past accuracy.
 //!
+//! A series has one value per *step*, such as an hour. A *season* is a cycle in the values: for
+//! hourly data, the *short* one is a day and the *long* one a week. A *member* is one forecasting
+//! method, and a *baseline* is a naive one that the model must beat. Members read the values on the
+//! *modelling scale* (`past.z`): as logarithms, as square roots or unchanged. An *origin* is a
+//! point in the past from which a forecast is made and compared with what followed, and the
+//! *residuals* are the errors of such forecasts.
+//!
 //! All functions are deterministic: the same series produces byte-identical output. Models are
 //! univariate and use no exogenous variables.
 

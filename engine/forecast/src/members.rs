@@ -1,10 +1,8 @@
 //! The catalogue of forecasting methods.
 //!
-//! A model fits several methods, its members, and then combines them or selects one. A baseline is
-//! a simple method against which the others are measured.
-//! A `Fit` is a member with its fitted parameters, and `past.z` holds the series' values after a
-//! transform such as the logarithm. A *lag* is the distance, in steps, to an earlier value from
-//! which a member predicts.
+//! A `Fit` is a member with its fitted parameters. A *lag* is the distance, in steps, to an earlier
+//! value from which a member predicts. `past.short(at)` and `past.long(at)` are the positions of an
+//! index within the two seasons.
 
 mod daily;
 mod decomposed;

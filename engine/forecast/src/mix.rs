@@ -2,8 +2,6 @@
 //!
 //! Bates and Granger ("The combination of forecasts", 1969) weight by inverse squared error. The
 //! weights here are sharper, because methods of different kinds differ widely in accuracy.
-//!
-//! An origin is a point in the past from which a forecast is made and compared with what followed.
 
 use crate::stats::mean;
 use crate::validation::{MethodEvaluation, ValidationPlan};

@@ -5,9 +5,6 @@
 //! can replace the ensemble: the profile method for counts if it is about as accurate, otherwise
 //! any method that is better both overall and on most origins. Strongly seasonal series always use
 //! the ensemble, because simple methods that won on a few origins lost on the following ones.
-//!
-//! An origin is a point in the past from which a forecast is made and compared with what followed.
-//! For hourly data, the short season is a day and the long one a week.
 
 use crate::forecast::{Band, Forecast, WeightedMethod};
 use crate::limits::{MAX_HORIZON_SEASONS, MAX_LEVELS};

@@ -6,8 +6,8 @@
 //! that counteracts the outcome. For any sequence of n values, the empirical miscoverage is within
 //! `(1 + step) / (step · n)` of the target.
 //!
-//! A *baseline* here is a naive forecast, such as repeating the last season. The *miscoverage rate*
-//! (`tail`) is the share of values that an interval is computed to leave outside.
+//! The *miscoverage rate* (`tail`) is the share of values that an interval is computed to leave
+//! outside.
 
 use crate::forecast::{Band, Forecast};
 use crate::members::Kind;

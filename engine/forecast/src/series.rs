@@ -1,8 +1,4 @@
 //! Gap-free time series on a regular grid. The `rows` module builds one from raw rows.
-//!
-//! A *season* is a cycle in the values. A *member* is one forecasting method, and its *origin* is
-//! the time from which it forecasts. It reads values on the *modelling scale*: as logarithms, as
-//! square roots or unchanged.
 
 mod rows;
 

@@ -16,9 +16,6 @@
 //! On a log scale, a few large residuals can yield bounds many times larger than any observation.
 //! Bounds are therefore clamped to the observed range, extended to include the point forecast, plus
 //! a margin.
-//!
-//! An origin is a point in the past from which a forecast is made and compared with what followed.
-//! The *modelling scale* is the transformation, such as a logarithm, under which models are fitted.
 
 use crate::scale::Scale;
 use crate::stats::{

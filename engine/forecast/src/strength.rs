@@ -5,9 +5,6 @@
 //! Hyndman, "Characteristic-based clustering for time series data", 2006; Hyndman and
 //! Athanasopoulos, "Forecasting: principles and practice", 4.3). Here the trend is a moving average
 //! over the long season, and the season is the median at each position.
-//!
-//! For hourly values, the *short* season is a day and the *long* one a week. `past.z` holds the
-//! values on the *modelling scale*, that is after a transform such as the logarithm.
 
 use crate::member::Observations;
 use crate::stats::{median, std_dev};

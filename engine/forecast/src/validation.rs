@@ -1,9 +1,6 @@
 //! Rolling-origin validation with fixed coefficients (Tashman, "Out-of-sample tests of forecasting
 //! accuracy", IJF 2000). Each method is fitted once and then forecasts from several origins with
 //! updated state. This costs a tenth of refitting at each origin and penalizes overfitting more.
-//!
-//! An origin is a point in the past from which a forecast is made and compared with what followed.
-//! For hourly data, the short season is a day and the long one a week.
 
 use crate::member::Observations;
 use crate::members::{Fit, Kind, range};

@@ -1,8 +1,6 @@
 //! Critical windows: periods in which a forecast may exceed a capacity threshold.
 //!
-//! A *step* is one interval of a series. For hourly steps, the *short season* is a day and the
-//! *long* one a week. A series' *phase* is the position of its first value in the season. An
-//! *origin* is a past time from which a forecast was tested, and *residuals* are its errors.
+//! A series' *phase* is the position of its first value in the season.
 
 pub mod score;
 

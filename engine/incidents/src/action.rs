@@ -1,11 +1,6 @@
 //! Turns an analyst's action into records and updates of findings.
 //!
-//! Of merged incidents, the oldest ID is the leader, and the others are its aliases. Filing is the
-//! automatic assignment of findings to incidents.
-//!
-//! A *record* is a replicated piece of an incident: a history entry, a comment or a finding's
-//! membership. A *stamp* is the time that orders records, and `after(a, b)` returns `a`, advanced
-//! past `b` if necessary.
+//! `after(a, b)` returns the stamp `a`, advanced past `b` if necessary.
 
 mod annotate;
 

@@ -1,7 +1,6 @@
 //! Weighs the findings before they are grouped: relevance, escalations and risk.
 //!
-//! Relevance is the estimated probability of a true positive, and noise is findings that resemble
-//! false positives. An escalation raises a finding's severity because of other findings.
+//! Relevance is the estimated probability of a true positive.
 
 use crate::Records;
 use crate::grouping::{Benign, Escalations};

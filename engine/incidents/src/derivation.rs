@@ -1,13 +1,11 @@
 //! Derives incidents from the findings and the records: all at once, or those that a
 //! [`Tracker`](crate::Tracker) selects.
 //!
-//! Filing assigns findings to incidents. Of merged incidents, the oldest ID is the leader, and the
-//! others are its aliases. Noise is findings that resemble false positives, and an incident of only
-//! noise is folded out of the queue. Background is failed guessing and scanning from outside.
+//! An incident of only noise is folded out of the queue.
 //!
-//! The *records* are the replicated memberships of findings, history entries and comments. The
-//! *journal* arranges them into one *log* per incident. A *group* is a set of related findings as
-//! detection computes it, without a stable ID, and its *key* identifies what they have in common.
+//! The *journal* arranges the records into one *log* per incident. A *group* is a set of related
+//! findings as detection computes it, without a stable ID, and its *key* identifies what they have
+//! in common.
 
 use crate::filing::{Filer, Findings, key};
 use crate::grouping::{self, FindingGroup, MAX_REASONS, Precedence, parties};

@@ -8,9 +8,7 @@
 //!    hidden in a background incident.
 //! 4. An incident without findings becomes an alias of the one that has its anchor.
 //!
-//! Of merged incidents, the oldest ID is the leader, and the others are its aliases. An incident's
-//! anchor is the finding that its ID derives from. Background is failed guessing and scanning from
-//! outside.
+//! An incident's anchor is the finding that its ID derives from.
 
 use crate::journal::{Journal, Log, pair};
 use crate::record::{Change, Marker, Record, after};

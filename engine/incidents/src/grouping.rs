@@ -24,9 +24,7 @@
 //! Grouping is pure and independent of input order. It reads only what a cluster replicates: a
 //! sample of each finding's targets, without counts, and the finding's filing.
 //!
-//! A *crowd* is an entity that stands for many sources, such as those of a flood. An *attack chain*
-//! is a sequence of findings, its *steps*, that matches a correlation rule. An *episode* is the
-//! part of a group between two such pauses of a week.
+//! An *episode* is the part of a group between two pauses of a week.
 
 mod assignment;
 mod background;

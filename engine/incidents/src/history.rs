@@ -1,8 +1,7 @@
 //! An incident's history as its readers see it.
 //!
-//! Merged incidents share one history under their *leading* ID, and the other IDs are *aliases*. A
-//! *stamp* is the logical time of a write. Tags and pinned events are *attachments*, which are
-//! stored like comments. A comment's text has the stamp of its last write as its `marker`.
+//! Merged incidents share one history under their leader's ID. A comment's text has the stamp of
+//! its last write as its `marker`.
 
 use crate::journal::Log;
 use crate::record::{AttachmentKind, Change, Comment, ResponseStep};

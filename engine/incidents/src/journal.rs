@@ -1,10 +1,8 @@
 //! An index of the entries and comments by incident, with merged incidents united.
 //!
-//! Of merged incidents, the oldest ID is the leader, and the others are its aliases. An incident's
-//! reach is its severity, its tactics and its number of victims.
+//! An incident's reach is its severity, its tactics and its number of victims.
 //!
-//! An *entry* records one change of an incident, and has an author if a person made it. An
-//! *attachment* is a tag or a pinned event. A *stamp* is the logical time that orders the records.
+//! An *entry* records one change of an incident, and has an author if a person made it.
 
 use crate::record::{AttachmentKind, Change, Comment, Entry, Record};
 use crate::{CommentId, IncidentId, Reach, Records};

@@ -7,6 +7,9 @@
 //! incident from the records. [`Derivation::plan`] turns an analyst's [`Action`] into new records.
 //! A node uses a [`Tracker`], which gives the same result but derives only what a change touches.
 //!
+//! Of merged incidents, the oldest ID is the *leader*, and the others are its *aliases*. Tags and
+//! pinned events are *attachments*, which are stored like comments.
+//!
 //! An incident's status is that of its findings, so triage of either agrees with the other, and a
 //! finding that nobody has seen keeps its incident open.
 

@@ -1,8 +1,7 @@
 //! Incidents that an analyst opens. Each rests on a finding of its own, so that status, retention,
 //! replication and notifications work as for any other.
 //!
-//! That finding's entity is a made-up log source, whose name carries the title. A *group* is an
-//! incident as it is computed from related findings, with a generated title.
+//! That finding's entity is a made-up log source, whose name carries the title.
 
 use coordination::findings::{ReplicatedFinding, SourceCount};
 use domain::entity::Entity;

@@ -1,9 +1,8 @@
 //! Records in an incident's history that it has grown, or that new evidence has overtaken an
 //! analyst's decision. All nodes write such an entry under the same key.
 //!
-//! An incident's *reach* is its severity, tactics and victims. `after(a, b)` returns the stamp `a`,
-//! advanced past `b` if necessary. The entries have `None` as their author, as no analyst made
-//! them.
+//! `after(a, b)` returns the stamp `a`, advanced past `b` if necessary. The entries have `None` as
+//! their author, as no analyst made them.
 
 use crate::filing::Findings;
 use crate::grouping::Extent;

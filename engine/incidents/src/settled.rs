@@ -1,8 +1,8 @@
 //! Background that has closed by itself.
 //!
-//! An incident of only minor background *settles* after a *quiet period* without a new finding, if
-//! no person has acted on it. It then leaves a node's memory together with its findings, their
-//! filings and its records. It *thaws*, which reverses that, when any of them changes.
+//! An incident of only minor background settles after a *quiet period* without a new finding, if no
+//! person has acted on it. It then leaves a node's memory together with its findings, their filings
+//! and its records. It *thaws*, which reverses that, when any of them changes.
 //!
 //! A [`SettledIncident`] is a CRDT, so nodes that settled different parts of it converge.
 

@@ -1,10 +1,8 @@
 //! A single lookup table for all active indicator lists.
 //!
-//! An *indicator* is a known malicious network, domain, URL or file hash. Its *key* is its hash.
-//!
-//! The table stores only a 64-bit hash of each value. An indicator takes twelve bytes, plus two for
-//! a Bloom filter that rejects almost all unlisted values. With a million indicators, about one
-//! lookup in 10^13 is a hash collision.
+//! The table stores only a 64-bit hash of each value, its *key*. An indicator takes twelve bytes,
+//! plus two for a Bloom filter that rejects almost all unlisted values. With a million indicators,
+//! about one lookup in 10^13 is a hash collision.
 
 use crate::value::IndicatorValue;
 use crate::{Indicator, IndicatorMetadata};

@@ -1,7 +1,6 @@
 //! Matches indicators against events and assigns a severity to each sighting.
 //!
-//! An *indicator* is an address, domain, URL or file hash on a threat intelligence list, and a
-//! *sighting* is one occurrence of it in an event. Values are looked up by their hash, or *key*.
+//! A *sighting* is one occurrence of an indicator in an event. Values are looked up by their hash.
 //!
 //! The important case is an internal host that receives a response from a listed address. Inbound
 //! probes from listed addresses are background noise, so they support other findings but never

@@ -1,11 +1,9 @@
 //! One retraining cycle. For each event class, new models are tuned, trained and compared with the
 //! current ones. The new bundle contains the models that prove better and retains the rest.
 //!
-//! A *row* holds the features of one sampled event. Models are trained on the earlier rows, and a
-//! *trial* compares them with the current ones on the later rows. A *recipe* says how strongly the
-//! training sample favours recent rows and quiet entities, and *tuning* searches for the best one.
-//! A *label* is an analyst's judgment of a finding, with some of its events as *examples*. The
-//! *budget* is the accepted rate of false positives.
+//! Models are trained on the earlier rows, and a trial compares them with the current ones on the
+//! later rows. A *recipe* says how strongly the training sample favours recent rows and quiet
+//! entities, and *tuning* searches for the best one.
 
 use crate::dataset::{SamplingRecipe, Suspects, benign, examples, split_by_time};
 use crate::recent::{RecentSamples, SampleRow, block};

@@ -1,8 +1,5 @@
 //! Selects the training and test rows for a cycle. Rows near a finding are never treated as benign,
 //! no entity may dominate the sample, and test rows are newer than training rows.
-//!
-//! A *cycle* is one retraining of the models, and a *row* holds the features of one event. A
-//! *label* is an analyst's judgment of a finding, with some of its events as *examples*.
 
 use crate::recent::{DAY_ROWS, DAY_SECS, RecentSamples, SampleRow};
 use domain::entropy::Rng;

@@ -14,9 +14,6 @@
 //! detector, and keeps real rows out of the two parts of a bundle that store rows: the neighbours
 //! model and the self-test. The approach is known as one-shot generative federated learning. It
 //! gives no formal privacy guarantee.
-//!
-//! A *cycle* retrains the models, and its *trial* compares them with the current ones on later
-//! events. A *row* holds the features of one event, and a *block* the rows of one event class.
 
 mod calibration;
 mod combination;

@@ -7,7 +7,8 @@
 //!
 //! A *pair* is the result of two models on the same event. The *wealth* starts at 1, and each pair
 //! multiplies it by `1 + stake * difference`. It is also called the *e-value*: the higher it is,
-//! the stronger the evidence that the mean difference is positive.
+//! the stronger the evidence that the mean difference is positive. It reaches 20 by chance at most
+//! 5% of the time.
 
 use domain::{EntityId, Timestamp};
 use std::collections::BTreeMap;

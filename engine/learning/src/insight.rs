@@ -1,11 +1,5 @@
 //! Monitoring of deployed models: data drift, feature importance and performance on labelled
 //! findings.
-//!
-//! An e-value measures evidence: it starts at 1, and reaches 20 by chance at most 5% of the time.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *label* is
-//! an analyst's judgment of a finding, with some of its events as *examples*. The *budget* is the
-//! accepted rate of false positives.
 
 use crate::dataset::{examples, split_by_time};
 use crate::evaluation::metrics::Confusion;

@@ -7,11 +7,7 @@
 //! positive rate. That weight is zero if the labels do not generalize, and small if the
 //! unsupervised detectors already detect the attacks. Test data is never used.
 //!
-//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
-//! 2 means one in a hundred.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *label*
-//! here names the kind of attack in a row of training data.
+//! A *label* here names the kind of attack in a row of training data.
 
 use crate::evaluation::metrics::RankingMetrics;
 use crate::scoring::model_scores;

@@ -4,10 +4,6 @@
 //! A perturbed row has some of its values swapped with those of other rows. Each value is ordinary,
 //! but the combination is not, and a detector that misses this is unlikely to detect much else. The
 //! caller selects the holdout rows and applies the weights.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *token* is
-//! a small integer that summarizes an event for the sequence detector, and a *history* is the
-//! entity's preceding tokens.
 
 use crate::evaluation::metrics::RankingMetrics;
 use crate::scoring::model_scores;

@@ -4,12 +4,6 @@
 //! uniform regardless of arrival order, ignores duplicate events, and merges across nodes to the
 //! sample that a single node would have taken. False positives are too rare to appear in it, so
 //! high-scoring rows get a separate sample.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. *Encoding* a
-//! block turns its raw numbers and hashed categories into the scaled columns that models read,
-//! numbers first. A *replay* is a stored copy of an event's model inputs, from which it can be
-//! scored again. A *token* is a small integer that summarizes an event for the sequence detector,
-//! and a *history* is the entity's preceding tokens.
 
 use detection::ensemble::REPEAT_LIMIT;
 use detection::explain::replay;

@@ -1,8 +1,4 @@
 //! The training sample of a bundle: a bounded, evenly spaced subset of all rows, in event order.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *token* is
-//! a small integer that summarizes an event for the sequence detector, and a *history* is the
-//! entity's preceding tokens.
 
 use domain::{EntityId, EventClass, Timestamp};
 use features::{ClassBlock, FeatureBatch};

@@ -1,7 +1,6 @@
 //! Decides when a retraining cycle is due.
 //!
-//! A *label* is an analyst's judgment of a finding. *Drift* means that recent events no longer
-//! resemble the training data.
+//! *Drift* means that recent events no longer resemble the training data.
 
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

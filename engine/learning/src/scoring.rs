@@ -1,11 +1,4 @@
 //! Scores standalone rows, outside an event batch, with the models of one class.
-//!
-//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
-//! 2 means one in a hundred.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. *Encoding* a
-//! block turns its raw numbers and hashed categories into the scaled columns that models read,
-//! numbers first. The *budget* is the accepted rate of false positives.
 
 use detection::ensemble::thresholds;
 use domain::DetectorKind;

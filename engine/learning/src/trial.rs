@@ -6,11 +6,7 @@
 //! rows would make the pairs dependent. False positives are counted at the real thresholds. A
 //! single confirmed attack that only the old models detect outweighs all other evidence.
 //!
-//! An e-value measures evidence: it starts at 1, and reaches 20 by chance at most 5% of the time.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *label* is
-//! an analyst's judgment of a finding, with some of its events as *examples*. `suspects` holds the
-//! periods in which an entity may have been part of an attack.
+//! `suspects` holds the periods in which an entity may have been part of an attack.
 
 use crate::dataset::{Suspects, examples};
 use crate::gate::{E_VALUE_THRESHOLD, PairedDifferences};

@@ -5,8 +5,6 @@
 //! separated perturbed benign rows from benign rows in training. Its calibrated tail is kept on the
 //! vote's side of the threshold, so score and vote never disagree. If the labels generalized to
 //! held-out rows, the supervised detector's tail contributes to both statistics.
-//!
-//! A *tail* is −log10 of the probability that a benign row scores at least as high.
 
 use crate::calibration::{Calibrator, Error};
 use domain::DetectorKind;

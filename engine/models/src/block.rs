@@ -1,8 +1,6 @@
 //! Column-oriented rows of one event class: the detectors' input for scoring and training.
 //!
-//! A *row* holds the features of one event: numbers, and *categories* such as its protocol. A
-//! *token* is a small integer that summarizes an event for the sequence detector, and a *history*
-//! is the entity's preceding tokens.
+//! A row has numbers, and *categories* such as the event's protocol, which are stored as hashes.
 
 use crate::schema::Schema;
 use domain::{EntityId, Timestamp};

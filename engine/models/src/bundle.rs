@@ -5,9 +5,7 @@
 //! Loading rejects any altered byte, decodes each model through the catalogue, and re-scores the
 //! reference rows. A node whose arithmetic differs therefore fails before it scores a real event.
 //!
-//! The *catalogue* lists the kinds of detectors. A *calibrator* converts a model's score to a
-//! *tail*, which measures its rarity among benign events. The *reference rows* are a few training
-//! inputs, stored with their scores.
+//! The *reference rows* are a few training inputs, stored with their scores.
 
 use crate::blend::Blend;
 use crate::calibration::Calibrator;

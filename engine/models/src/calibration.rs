@@ -1,8 +1,8 @@
 //! Maps a detector's score to the probability that a benign event scores at least as high, and a
 //! false positive budget to a threshold on that probability.
 //!
-//! The tail score is −log10 p: 0 is ordinary, and 3 is one benign event in a thousand. Up to the
-//! 95th percentile of the held-out benign scores, p is empirical. Above it, the excesses follow a
+//! A tail of 0 is ordinary, and 3 is one benign event in a thousand. Up to the 95th percentile of
+//! the held-out benign scores, the probability is empirical. Above it, the excesses follow a
 //! generalized Pareto distribution (Pickands 1975). The shape is estimated too, because an
 //! exponential tail rates benign rows from the next day as one in 10^14. The caller chooses the
 //! held-out scores and applies the threshold.

@@ -4,9 +4,7 @@
 //! shard and owns any per-entity state. To add a detector, implement both in `detectors/<name>.rs`
 //! and add an entry to [`CATALOGUE`](crate::detectors::CATALOGUE).
 //!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. *Encoding* a
-//! block turns its raw numbers and hashed categories into the scaled columns that models read,
-//! numbers first. An *artifact* is a model's stored form.
+//! An *artifact* is a model's stored form.
 
 use crate::block::Block;
 use crate::observed::ObservedRow;

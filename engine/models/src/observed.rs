@@ -1,7 +1,7 @@
 //! Formats a row's columns for explanations, using descriptions and native units.
 //!
-//! A *row* holds the features of one event: numbers first, then *categories* such as its protocol.
-//! Models see them *encoded* on a common scale, which means nothing to a reader.
+//! A row has its numbers first, then its categories. Models see them encoded on a common scale,
+//! which means nothing to a reader.
 
 use crate::block::Block;
 use crate::descriptions;

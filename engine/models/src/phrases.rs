@@ -1,7 +1,6 @@
 //! Renders event tokens as English phrases.
 //!
-//! The sequence detector reduces each event to a *token*, and scores it against the entity's
-//! preceding tokens, its *history*. These phrases let an analyst read both in an explanation.
+//! These phrases let an analyst read a token and its history in an explanation.
 //!
 //! A token packs a few small numbers, its *components*, such as a flow's protocol, state and class
 //! of port. The tables here are indexed by those numbers, which `tokens` assigns.

@@ -1,8 +1,4 @@
 //! Feature schemas: the named, versioned numeric and categorical columns of an event class.
-//!
-//! Models read *encoded* columns, in which a category is replaced by its *surprisal*: −ln of its
-//! frequency in training. A *token* is a small integer that summarizes an event for the sequence
-//! detector.
 
 use serde::{Deserialize, Serialize};
 

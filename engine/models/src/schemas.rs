@@ -1,8 +1,7 @@
 //! The feature schema of each event class.
 //!
-//! A *schema* lists the columns that detectors read from an event. Each class has a table of
-//! numeric columns and one of categorical columns (`*_KINDS`). The sequence detector instead reads
-//! one *token* per event, a small number for its kind.
+//! Each class has a table of numeric columns and one of categorical columns (`*_KINDS`). The
+//! sequence detector instead reads one token per event.
 
 use crate::schema::{
     ACCOUNT, CategoricalFeature, FeatureGroup, FeatureGroup::*, HABITS, HOUR, NumericFeature, RISK,

@@ -5,10 +5,9 @@
 //! requesting batches. A decoder resumed from a checkpoint continues exactly where that
 //! checkpoint's batch ended. The clock changes that it has inferred are carried over separately.
 //!
-//! The *framer* splits the bytes into records. A *format* is written in Rust, and a *declared*
-//! parser in YAML. Each record becomes an event, a *comment* (a header or blank line), a *repeat*
-//! of an earlier record, or a *rejection*, which goes to the quarantine. An event's *weight* is its
-//! approximate size in bytes.
+//! The *framer* splits the bytes into records. Each record becomes an event, a *comment* (a header
+//! or blank line), a *repeat* of an earlier record, or a *rejection*, which goes to the quarantine.
+//! An event's *weight* is its approximate size in bytes.
 //!
 //! The submodules add optional features: `ahead` takes events that other threads have parsed,
 //! `notes` records what the archive needs, and `alignment` ends a batch where the year, zone or

@@ -1,8 +1,7 @@
 //! Per-record format detection. A record is parsed in the format of its predecessor if possible,
 //! and otherwise in any other format that accepts it.
 //!
-//! A *format*, such as syslog or Zeek's TSV, is written in Rust. A *parser* is declared in YAML for
-//! one product's log, and the module `declared` offers records to the parsers. A record goes to:
+//! The module `declared` offers records to the YAML parsers. A record goes to:
 //!
 //! 1. the source's *current* format, which is the last one that accepted a record;
 //! 2. the parsers, first as a line of their log and then as the header of their table;

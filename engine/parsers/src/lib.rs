@@ -6,6 +6,10 @@
 //! [`Quarantine`] with its position and the reason. Logs without a module of their own are read by
 //! [`Parsers`] that are defined in YAML.
 //!
+//! A *format*, such as syslog or Zeek's TSV, is written in Rust, whereas a parser is *declared* in
+//! YAML. Both fill *slots*, the typed fields of an event. A field with `Slot::Extra` is kept by
+//! name.
+//!
 //! This crate does no I/O and reads no clock. Decompression is in `unpacking`; sources and
 //! acknowledgements are in the node. Start reading at [`Decoder`], then see [`formats`].
 

@@ -3,10 +3,9 @@
 //! The TSV, JSON and CSV parsers share this mapping, so a record yields the same event in every
 //! encoding.
 //!
-//! A *slot* is a typed field of the event. A log has only its own slots, so a `_` arm that assigns
-//! a field stands for the one slot of that log that the other arms leave.
-//! Other fields are *untyped*: they are kept by name in `extra`. `draft.typed` counts the typed
-//! ones for the decoder's statistics. *Path* is Zeek's word for the name of a log.
+//! A log has only its own slots, so a `_` arm that assigns a field stands for the one slot of that
+//! log that the other arms leave. `draft.typed` counts the typed fields for the decoder's
+//! statistics. *Path* is Zeek's word for the name of a log.
 
 use crate::error::Error;
 use crate::record::EventDraft;

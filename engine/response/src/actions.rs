@@ -5,6 +5,12 @@
 //! task checks whether its effect already exists, applies the change, and verifies it. The safety
 //! policy and the budget are checked along the way and cannot be bypassed.
 //!
+//! An *action request* is one command of a playbook run, with its variables filled in. Its *action
+//! key* identifies it, and stays the same on retries. An *operation* is one change to an actuator,
+//! and its *effect* is what it leaves behind, such as a blocking rule. The node calls an operation,
+//! such as `perform` or `undo`, repeatedly with all `replies` so far, at first none. It gets back
+//! the result, or the next `Progress::Request` to execute.
+//!
 //! To add an actuator, implement the two traits in `task.rs` and add a row to the table in
 //! `site.rs`.
 

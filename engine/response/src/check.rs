@@ -2,7 +2,8 @@
 //!
 //! A playbook is checked against the CACAO 2.0 schema and against the requirements of a run: steps
 //! exist and lead to an end, variables are declared, and conditions parse. Other tools produce
-//! playbooks that violate the schema, which [`import`] accepts with warnings.
+//! playbooks that violate the schema, which [`import`] accepts with warnings. Such a *violation*
+//! departs from the standard without preventing a run.
 
 mod contents;
 mod flow;

@@ -4,6 +4,9 @@
 //! The crate is sans-I/O. The node persists runs, performs the I/O that they request and feeds the
 //! results back.
 //!
+//! Playbooks are written in CACAO, an OASIS standard, and can call other playbooks. In it, an
+//! *agent* executes a command, and a *target* is what the command acts on.
+//!
 //! Start with [`document`] for the playbook model and [`run`] for the interpreter. [`actions`]
 //! turns a run's action requests into calls to firewalls and other actuators.
 

@@ -4,6 +4,9 @@
 //! [`RunInput::Restarted`] and re-emits all unanswered effects with the same keys. An action with
 //! an unknown outcome is never repeated automatically; a person decides.
 //!
+//! A *task* is one execution of a step, so a step in a loop has several. `task` and `action` are
+//! indexes into the run's tasks and its issued actions.
+//!
 //! A failed step continues at its `on_failure`. If it has none, it continues at its
 //! `on_completion`, and the run still ends as a failure. If it has neither, the failure propagates
 //! to the enclosing step and finally to the playbook, which runs its `workflow_exception`. A

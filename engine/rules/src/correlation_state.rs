@@ -4,10 +4,9 @@
 //! must stay bounded, must evict deterministically (rsigma's engine evicts in the order of a
 //! randomly seeded hash map), and must feed fired correlations into higher-level ones.
 //!
-//! A *correlation* is a Sigma rule over several events, such as ten failed logons per source in
-//! five minutes. A *group* is one value of its `group-by` fields, here one source, and its *window*
-//! has an *entry* per recent event. A group has several *timelines*, so that a backfill or a wrong
-//! clock is counted apart.
+//! A *group* is one value of a correlation's `group-by` fields, such as one source, and its
+//! *window* has an *entry* per recent event. A group has several timelines, so that a backfill or a
+//! wrong clock is counted apart.
 
 use domain::SiteId;
 use domain::limits::LATE_SECONDS;

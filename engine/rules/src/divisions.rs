@@ -1,9 +1,8 @@
 //! Correlations in a divided site, whose events are analyzed on several nodes.
 //!
-//! A *division* gets the network events from some addresses, and the own logs of the hosts at those
-//! addresses. It evaluates a correlation only if that gives it every event of the group. It
-//! *passes* all other matches to its parent site, which correlates them with those of the other
-//! divisions.
+//! A division gets the network events from some addresses, and the own logs of the hosts at those
+//! addresses. It evaluates a correlation only if that gives it every event of the group. It passes
+//! all other matches to its parent site, which correlates them with those of the other divisions.
 
 use crate::correlation_input::FieldValue;
 use crate::load::{LoadedCorrelation, LoadedRule};

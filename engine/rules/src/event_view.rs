@@ -5,8 +5,7 @@
 //! inline buffer. Lists (`answers`, untyped lists and maps) allocate a vector when a rule reads
 //! them.
 //!
-//! *Typed* fields are those of the event model, and *untyped* ones the rest of the record, in
-//! `extra`. A *keyword* is a Sigma string without a field, which may match anywhere.
+//! A *keyword* is a Sigma string without a field, which may match anywhere.
 
 mod attempts;
 mod decoded_uri;

@@ -1,7 +1,4 @@
 //! Builds rule hits from a rule's static metadata and a bounded list of matched fields.
-//!
-//! A *hit* is the record in a verdict that a Sigma rule matched, with the values that show why. A
-//! *correlation* is a rule over several events.
 
 use crate::intent::Intent;
 use domain::{RuleHit, Severity, Text};

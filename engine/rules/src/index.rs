@@ -5,10 +5,9 @@
 //! required test, and only rules whose test fires run their [`Prefilter`]. The prefilter reuses the
 //! automaton's results for its other strings.
 //!
-//! A *prefilter* is a cheap approximation of a rule, made of *tests* on single fields. A *pattern*
-//! is a string that a test searches for, and a *trigger* is a test under which a rule is indexed.
-//! For example, a rule that needs `cmd.exe` and `vssadmin` is indexed under the latter. *Typed*
-//! fields are those of the event model, and *untyped* ones the rest of the record, in `extra`.
+//! A prefilter consists of *tests* on single fields. A *pattern* is a string that a test searches
+//! for, and a *trigger* is a test under which a rule is indexed. For example, a rule that needs
+//! `cmd.exe` and `vssadmin` is indexed under the latter.
 
 pub(crate) mod prefilter;
 

@@ -6,7 +6,8 @@
 //! The built-in rules are in `content/` and use the [`WINDOW_FIELDS`] that the feature stage
 //! computes.
 //!
-//! rsigma does the parsing and evaluation. This crate reads neither files nor a clock.
+//! The rsigma library, the *engine*, does the parsing and evaluation. This crate reads neither
+//! files nor a clock.
 
 mod budget;
 mod chains;

@@ -4,9 +4,7 @@
 //! others. Correlations are sorted topologically, and their references by ID, name or title are
 //! resolved to indices.
 //!
-//! In Sigma, a *filter* adds exclusions to other rules, and a *correlation* counts or orders their
-//! matches. A *chain* is a correlation of findings instead of events. The *engine* is the rsigma
-//! library, which evaluates Sigma rules.
+//! In Sigma, a *filter* adds exclusions to other rules.
 
 use crate::budget::{MAX_RULE_SET_BYTES, compiled_size, parse_within_budget, size_of_copies};
 use crate::chains::Chains;

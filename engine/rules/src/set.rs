@@ -4,13 +4,11 @@
 //! log source ([`Router`]), the rules' trigger strings ([`RuleIndex`]) and their [`Prefilter`].
 //! Only the remaining rules reach the rule engine, which lowercases text on every comparison.
 //!
-//! A *hit* is a reported match. A rule *emits* if its hits are reported, and *feeds* if a
-//! correlation, a rule over several events, counts them. The built-in *host rules* form three
-//! separate sets that load on first use, and a set's *own* rules are all others. *Indicators* are
-//! lists of known bad addresses, domains and hashes.
+//! A rule *emits* if its hits are reported, and *feeds* if a correlation counts them. The built-in
+//! *host rules* form three separate sets that load on first use, and a set's *own* rules are all
+//! others.
 //!
-//! A *native* product, such as Zeek, is read by code and not by a YAML parser. A rule's *template*
-//! is the metadata that all of its hits share.
+//! A rule's *template* is the metadata that all of its hits share.
 
 use crate::chains::Chains;
 use crate::correlation_input::{CorrelationInput, FieldValue};

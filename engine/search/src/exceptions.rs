@@ -1,6 +1,4 @@
 //! Compiles the filters of exceptions, which therefore cover exactly what a search finds.
-//!
-//! An exception suppresses findings that are known to be benign.
 
 use crate::error::QueryError;
 use crate::query::Query;

@@ -4,8 +4,7 @@
 //! A [`Query`] reads only what a cluster replicates, a finding with its filing and incident, so
 //! all nodes return the same results. Start with [`Query::parse`].
 //!
-//! A finding's *filing* holds the names by which it is searched, such as its host, accounts and
-//! files. Its *context* comes from tables of assets and locations.
+//! A finding's *context* comes from tables of assets and locations.
 
 mod assessed;
 mod event_names;

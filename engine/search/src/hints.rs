@@ -1,7 +1,7 @@
 //! Notices the fields of a query that no event has, and suggests similar ones.
 //!
-//! The suggestion is the closest name in any event that was examined for the field, so it does not
-//! depend on the order of a scan.
+//! The *census* records which fields the examined events have. The suggestion is the closest name
+//! in any event that was examined for the field, so it does not depend on the order of a scan.
 
 mod names;
 

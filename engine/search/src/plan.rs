@@ -1,12 +1,10 @@
 //! Turns a request into the goal of a scan, and the collected matches into a response.
 //!
-//! A goal tells a scan of the events what to keep: a page of matches, counts per group or a
-//! timeline. A cursor continues a search on the next page. It holds the rank of the last event and
-//! the time of the first request, so that a bound such as `24h` means the same on every page.
+//! A cursor continues a search on the next page. It holds the rank of the last event and the time
+//! of the first request, so that a bound such as `24h` means the same on every page.
 //!
-//! A query is a filter, followed by commands after `|`. Its *stage* is the command that aggregates
-//! the matches, if any, and its *steps* transform the resulting table. The *census* notes which
-//! fields the examined events have, for hints about misspelled names.
+//! A query's *stage* is the command that aggregates the matches, if any, and its *steps* transform
+//! the resulting table.
 
 use crate::collector::ranking::{MAX_RANKED_BYTES, Ranking};
 use crate::collector::{Collector, Goal, Rank};

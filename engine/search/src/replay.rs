@@ -1,7 +1,5 @@
 //! Runs events through the stages of `detect` that rules depend on: windows, matching and
 //! correlation.
-//!
-//! A window counts the recent activity of a host or account, which rules read as `window.` fields.
 
 use detection::engine::match_rules;
 use domain::{EventBatch, RuleHit};

@@ -3,11 +3,10 @@
 //! Each client has its own RNG, ports and caches, so behaviours do not affect each other. Adding a
 //! campaign to a scenario therefore leaves the benign records unchanged.
 //!
-//! A *behaviour* is one source of simulated activity, and a *campaign* is a simulated attack. A
-//! *site* here is an external host name, given as an index into `World::sites`. Nothing is sent:
-//! each call only queues the log records that a sensor would write.
-//! `up` and `down` are the bytes that the client sends and receives, and `turns` the number of
-//! exchanges. Constants that are added to them approximate the protocols' headers.
+//! A site is given as an index into `World::sites`. Nothing is sent: each call only queues the log
+//! records that a sensor would write. `up` and `down` are the bytes that the client sends and
+//! receives, and `turns` the number of exchanges. Constants that are added to them approximate the
+//! protocols' headers.
 
 use super::conn::{self, Datagrams, FlowShape};
 use super::distributions::{between, lognormal};

@@ -1,8 +1,6 @@
 //! Ground truth for each campaign: its kind, actors, targets and logged records.
 //!
 //! Counts and times are updated as records are yielded, so the labels always match the output.
-//!
-//! A *campaign* is one simulated attack of the traffic generator.
 
 use super::record::{RecordBody, TrafficRecord};
 use crate::scenario::campaign::CampaignKind;

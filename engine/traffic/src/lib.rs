@@ -12,8 +12,9 @@
 //!
 //! A *campaign* is one simulated attack, and its *label* is the ground truth against which
 //! detection is scored. A *behaviour* is one source of activity, such as a user's browsing or a
-//! campaign. The simulation *wakes* each behaviour at the time that it asked for, and the behaviour
-//! then emits records.
+//! campaign. Its `wake` emits the records of one step, and returns the time of the next, or `None`
+//! when it has finished. In this crate, a *story* is a script of simulated activity, and a *site*
+//! is an external host name.
 
 mod attacks;
 mod benign;

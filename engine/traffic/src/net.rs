@@ -1,8 +1,8 @@
 //! The state shared by all behaviours: the queue of records that the sensor will log, and the
 //! internal resolver's cache.
 //!
-//! A *behaviour* is one source of simulated activity. It emits a whole page view or session at
-//! once, including records with later times, so the queue puts them in order.
+//! A behaviour emits a whole page view or session at once, including records with later times, so
+//! the queue puts them in order.
 
 use super::record::{Auth, AuthEvent, CampaignId, RecordBody, TrafficRecord};
 use super::world::World;

@@ -1,8 +1,5 @@
 //! Scenario configuration: seed, time span, organization size, rate and campaigns. It is parsed
 //! from command-line style settings and validated before generation.
-//!
-//! A *scenario* describes a simulated office whose logs are generated, and a *campaign* is one
-//! attack in it.
 
 pub(crate) mod campaign;
 

@@ -1,7 +1,6 @@
 //! The balance score, and its incremental update for a single move.
 //!
-//! *Demand* is a workload's load, such as events per second, and its *home* is its preferred
-//! region. The balancer tries many moves, so it derives their scores from running sums.
+//! The balancer tries many moves, so it derives their scores from running sums.
 
 use super::{Move, RegionLatency};
 use crate::placement::Placement;

@@ -3,9 +3,6 @@
 //!
 //! Each transition takes the log `index` of its command, and `evidence`: a short text that tells
 //! operators why the step was taken.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
 
 use super::command::Hash;
 use super::limits::{MAX_BUNDLES, MAX_EVIDENCE_BYTES, MAX_ROLLBACK_DEPTH};

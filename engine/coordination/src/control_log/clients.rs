@@ -4,9 +4,6 @@
 //! A *client* is a node or an operator's command that proposes changes, and it numbers its
 //! requests. The cache is bounded. A retry whose reply was evicted is rejected, because it could
 //! otherwise be applied twice.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
 
 use super::command::Client;
 use super::limits::{MAX_CLIENTS, MAX_REPLIES_PER_CLIENT};

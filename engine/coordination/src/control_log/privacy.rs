@@ -1,7 +1,7 @@
 //! Erasures, legal holds, and the roles that see only pseudonyms.
 //!
-//! An *erasure* orders the deletion of a subject's data, and a *hold* forbids it. The *subject* is
-//! a person, account, host or address, and its *profiles* are the keys of its detection state.
+//! A *hold* forbids the erasure of a subject's data. A subject may be a person, account, host or
+//! address, and its *profiles* are the keys of its detection state.
 
 use super::limits::{MAX_ERASURES, MAX_HOLDS, MAX_SUBJECT_BYTES};
 use super::reply::{ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_size};

@@ -1,7 +1,6 @@
 //! Cluster flags, including the garbage collection floor, and keys wrapped for individual nodes.
 //!
-//! A *flag* is a named text that every node reads. A *wrapped* key is encrypted so that only one
-//! node can read it.
+//! A *wrapped* key is encrypted so that only one node can read it.
 
 use super::limits::{MAX_FLAG_BYTES, MAX_FLAGS, MAX_KEYS, MAX_WRAPPED_KEY_BYTES};
 use super::nodes::Nodes;

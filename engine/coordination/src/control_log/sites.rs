@@ -3,8 +3,6 @@
 //! Each site has a workload, which records its regions, owner and epoch. The workload's one shard
 //! lies beyond those of the entities, so it is leased and fenced like any other but routes nothing.
 //!
-//! A *division* is a site that takes the events of some networks from its parent site.
-//!
 //! *Shard* here means a number in the control log's routing table. Entities hash to the first
 //! `SHARDS` of them, which belong to the first `WORKLOADS` workloads.
 

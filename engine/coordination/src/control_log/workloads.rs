@@ -3,9 +3,6 @@
 //! *Shard* here means a cluster-wide partition of the entities by hash, not the threads of one
 //! process. A command names the epoch that its proposer saw, and is rejected if the owner has
 //! changed since.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
 
 use super::limits::{MAX_SHARDS, MAX_WORKLOADS};
 use super::nodes::Nodes;

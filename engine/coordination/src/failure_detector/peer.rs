@@ -1,8 +1,7 @@
 //! The detector's state for one peer. All times are on the observer's uptime clock.
 //!
-//! *Phi* is `-log10` of the probability that a live peer stays silent for this long. As it rises,
-//! the peer becomes suspect and then dead. It recovers after a streak of timely heartbeats, which
-//! must be longer if it has failed repeatedly (*flap damping*).
+//! As phi rises, the peer becomes suspect and then dead. It recovers after a streak of timely
+//! heartbeats, which must be longer if it has failed repeatedly.
 
 use super::window::Window;
 use super::{

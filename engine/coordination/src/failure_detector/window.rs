@@ -1,7 +1,7 @@
 //! A sliding window of heartbeat intervals, and the phi computation.
 //!
-//! *Phi* is an accrual failure detector's suspicion of a silent peer. It assumes that the intervals
-//! are normally distributed: at 3, one heartbeat in a thousand would be this late.
+//! Phi assumes that the intervals are normally distributed: at 3, one heartbeat in a thousand would
+//! be this late.
 
 use super::{FailureDetectorConfig, WINDOW_SIZE};
 use std::collections::VecDeque;

@@ -1,8 +1,7 @@
-//! Applies erasures, the orders to delete a subject's personal data, to a replica. All nodes filter
-//! alike, so they converge without tombstones.
+//! Applies erasures to a replica. All nodes filter alike, so they converge without tombstones.
 //!
-//! The *targets* of a finding are its victims. A finding about an erased subject is deleted,
-//! whereas one that only lists the subject as a target loses that entry.
+//! A finding about an erased subject is deleted, whereas one that only lists the subject as a
+//! target loses that entry.
 
 use super::{FindingReplica, ReplicatedFinding};
 use domain::FindingId;

@@ -1,10 +1,9 @@
 //! The CRDT for one finding. Every field has a join, so the result does not depend on the merge
 //! order.
 //!
-//! *Triage* is what analysts have set, such as the status and assignee. For each of its fields, the
-//! write with the latest *stamp*, a hybrid logical time, wins. Verdicts are counted per source and
+//! For each triage field, the write with the latest stamp wins. Verdicts are counted per source and
 //! *segment*, here a part of a log such as one file, and tied to an offset, so rereading counts
-//! nothing twice. Garbage collection deletes the findings closed up to a time, the *floor*.
+//! nothing twice.
 
 use super::counts::{self, MAX_COUNTS, SourceCount, log_key};
 use super::limits::{MAX_ASSIGNEE_BYTES, MAX_ENTITY_BYTES, MAX_TEXT_BYTES};

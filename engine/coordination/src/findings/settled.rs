@@ -1,4 +1,4 @@
-//! Moves findings between a replica and the disk on which *settled* ones are kept.
+//! Moves findings between a replica and the disk on which settled ones are kept.
 //!
 //! A settled finding is in no digest. A record that adds nothing to it is ignored, so a peer that
 //! has not settled it yet cannot bring it back. Any other record does.

@@ -4,12 +4,8 @@
 //! New evidence, such as a higher severity or a new victim, *overtakes* an analyst's decisions: an
 //! automatic *reopening* rewrites them under a special stamp.
 //!
-//! A *stamp* orders writes by wall time, counter, node and finally the node's *incarnation*, which
-//! rises with each start. Raising only the incarnation thus yields a write that beats one decision
-//! but no later one.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
+//! A stamp orders writes by wall time, counter, node and finally the node's incarnation. Raising
+//! only the incarnation thus yields a write that beats one decision but no later one.
 
 use crate::clock::{self, Stamp};
 use crdts::{CvRDT, LWWReg};

@@ -1,8 +1,4 @@
-//! Fencing: rejects effects from former owners. Each new owner of a workload gets a higher *epoch*,
-//! which its effects carry.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
+//! Fencing: rejects effects from former owners. Each effect carries its owner's epoch.
 
 use crate::control_log::Workloads;
 use crate::control_log::limits::MAX_WORKLOADS;

@@ -3,9 +3,6 @@
 //!
 //! An owner keeps sending *renewals*, and may act for one lease after each acknowledged one. After
 //! `safe_wait`, such a lease has expired on every clock, allowing for drift.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
 
 use super::{LeaseRenewal, LeaseTerms, ReleasedLease};
 use crate::control_log::Workloads;

@@ -1,7 +1,6 @@
 //! Measurements of a candidate bundle, and the regression test applied to them.
 //!
-//! The *baseline* is the bundle of models that the candidate would replace. A *row* is one input
-//! that is scored. Rates are compared by their confidence bounds, so noise causes no rollback.
+//! Rates are compared by their confidence bounds, so noise causes no rollback.
 
 use super::limits::{
     BUDGET_FACTOR, MAX_EXTRA_LATE_RATE, MAX_EXTRA_MISSING_RATE, MAX_SLOWDOWN, MIN_BATCHES,

@@ -1,7 +1,6 @@
 //! Proposes an exception for a finding, and tests whether an exception would suppress a finding.
 //!
-//! A finding's *targets* are texts that name what its events were aimed at, such as an account or
-//! `host:port/proto`. Its *peers* are the addresses among them, and those from which its API calls
+//! A finding's *peers* are the addresses among its targets, and those from which its API calls
 //! came.
 
 use super::{HostPattern, covers_rule};

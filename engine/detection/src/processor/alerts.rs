@@ -1,10 +1,6 @@
 //! Adds the alerts of the window models and the pretrained models to the findings of a finalized
 //! batch.
 //!
-//! A batch is *finalized* once the verdicts on its single events have been added to findings. An
-//! *exception* is a user's suppression, and an *example* a flagged event that is stored with its
-//! finding.
-//!
 //! `batch` may join several original batches, and `finalized` describes one of them, whose events
 //! are `finalized.span.rows`. Its `explained` rows are those of floods and of retried passwords.
 //! The *aggregator* holds the open findings, the *filer* their filings, and the *tally* the totals.

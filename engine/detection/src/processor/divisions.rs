@@ -1,8 +1,8 @@
 //! Correlates the events of a divided site.
 //!
-//! A division *passes* a match to its parent site if the events of other divisions can join the
-//! same group. The parent reports the correlations that such matches complete. The division has
-//! already counted their events, so the parent counts only the alerts.
+//! A division passes a match to its parent site if the events of other divisions can join the same
+//! group. The parent reports the correlations that such matches complete. The division has already
+//! counted their events, so the parent counts only the alerts.
 
 use super::{FinalizedBatch, ShardVerdict, VerdictProcessor};
 use crate::ensemble::{detectors_for, finalize_verdict, min_rule_severity};

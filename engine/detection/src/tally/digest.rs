@@ -4,10 +4,8 @@
 //! little. The unused false positive budget is therefore spent on the top-ranked events at the end
 //! of the run. These events are not findings and trigger no storage, notification or response.
 //!
-//! Scores are *tails*: −log10 of the probability that a benign event scores at least as high.
-//!
-//! Each event earns its device a small *budget*, the accepted probability of a false positive, and
-//! each event over the threshold spends 1.
+//! Scores are tails. Each event adds the accepted probability of a false positive to its device's
+//! budget, and each event over the threshold spends 1.
 
 use domain::{EntityId, Event, Text, Timestamp};
 use serde::{Deserialize, Serialize};

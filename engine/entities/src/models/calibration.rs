@@ -1,10 +1,7 @@
 //! Converts a voter's scores into expected false incidents, and defines the budget for them.
 //!
-//! A *tail* is −log10 of the false incidents per entity and day, so 2 means one in 100 days. It is
-//! fitted on *blocks*: the peaks of one entity in six hours.
-//!
-//! A *voter* is one of the three models that score a host or account. A block has an *excess* if
-//! one of its peaks lies above the entity's baseline.
+//! A tail of 2 means one false incident per entity in 100 days. Tails are fitted on the peaks of
+//! blocks. A block has an excess if one of its peaks lies above the entity's baseline.
 
 use crate::features::Kind;
 use crate::time::BLOCKS_PER_DAY;

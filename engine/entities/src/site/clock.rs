@@ -1,6 +1,4 @@
 //! A site's event time, protected from records with wrong dates.
-//!
-//! A *step* is ten minutes of event time.
 
 use crate::time::{DAY, HOUR, Step};
 

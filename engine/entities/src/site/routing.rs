@@ -1,8 +1,6 @@
 //! Decides which hosts and accounts an event counts for.
 //!
-//! A *profile* holds the windows and baseline of one host or account. An entity is *established*,
-//! and can be scored, once it has been known for a working day. A `Pass` carries one event, and
-//! `Site::update` applies a closure to the counters of one profile.
+//! A `Pass` carries one event, and `Site::update` applies a closure to the counters of one profile.
 
 use super::{Pass, Site};
 use crate::features::Kind;

@@ -1,11 +1,7 @@
 //! Keeps a site's peer baselines and models up to date as its event time advances.
 //!
-//! A *block* holds an entity's peaks in six hours, and is *clean* if it did not alert. An entity is
-//! *settled* two hours after it appeared, and *established* after a working day.
-//!
-//! A *step* is ten minutes of event time. A *profile* holds the windows and baseline of one host or
-//! account. A *snapshot* is the part of a bundle with trained models and profiles, which a new site
-//! *inherits*. An external destination is *rare* while few hosts use it.
+//! An entity is *settled* two hours after it appeared. A new site *inherits* the trained models and
+//! profiles of a bundle's snapshot.
 
 use super::Site;
 use crate::features::Kind;

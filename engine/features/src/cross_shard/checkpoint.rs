@@ -3,10 +3,6 @@
 //! A site can return to a node that analyzed it before or while it was cut off, so a restored entry
 //! may meet local state. Distinct-count sketches are merged by union, and of two
 //! profiles the one with more observations wins. Nothing is counted twice.
-//!
-//! A *checkpoint* copies changed state, so that analysis can continue after a restart or on another
-//! node. An *entry* is the serialized state of one key in one table. A table's `touch` returns the
-//! state of a key in the selected site, and inserts the default if there is none.
 
 use super::floods::{FloodMeter, WatchedNetwork};
 use super::{

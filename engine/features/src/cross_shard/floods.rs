@@ -1,12 +1,7 @@
 //! Measures the traffic that floods consist of, per vector, for each target address and its
 //! network, and sets the `flood.*` window fields.
 //!
-//! A *vector* is a kind of flood, such as SYN or UDP. `owner` is the checkpoint group of the
-//! event's entity, which is recorded with each changed entry.
-//!
-//! A *meter* holds the rate and baseline of one vector at one target. An entry has several
-//! *timelines*, so that a backfill or a wrong clock is counted apart. A `window` argument holds the
-//! event's counts of recent activity, which rules and models read.
+//! A *meter* holds the rate and baseline of one vector at one target.
 
 mod meter;
 #[cfg(test)]

@@ -4,8 +4,6 @@
 //! attacker with many passwords, so it explains only a move between places that the account knows.
 //!
 //! An account's *habits* include the *areas*, squares of about 300 km, from which it has logged on.
-//! `touch_by` returns a table's entry, creating it if necessary, and marks it for the next
-//! checkpoint of `owner`, the group of entities to which the event belongs.
 
 use super::CrossShardState;
 use crate::geo::{self, GeoPoint};

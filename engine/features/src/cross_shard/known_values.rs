@@ -6,8 +6,7 @@
 //!
 //! An *attribute* is a kind of value, such as a program or a source network, and its *owner* is the
 //! host or cloud account that used it. A *platform* is the product that wrote the log. A value's
-//! *level* says whether it is known, new to its owner or new to the site. A `window` argument holds
-//! the event's counts of recent activity, which rules and models read.
+//! *level* says whether it is known, new to its owner or new to the site.
 //!
 //! The `touch_by` and `mark` methods of a table queue an entry for the next checkpoint, under
 //! `group`.

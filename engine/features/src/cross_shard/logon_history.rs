@@ -2,9 +2,6 @@
 //!
 //! People who mistype log on afterwards, so they *recover*. An attacker does not. The history of a
 //! source or a destination has accounts as its *members*, and that of an account has sources.
-//!
-//! A `RotatingWindow` has the current period in `now` and the previous one in `before`, and a
-//! `DistinctSketch` estimates a number of distinct hashes.
 
 use super::attempts::Report;
 use crate::sketch::{DistinctSketch, RotatingWindow};

@@ -1,18 +1,10 @@
 //! Updates the windows of a logon's source, account and destination.
 //!
-//! A *history* holds the logons of the last day. `owner` is the checkpoint group of the event's
-//! entity, which is recorded with each changed entry. An entry has several *timelines*, so that a
-//! backfill or a wrong clock gets windows of its own.
+//! A *report* says how many new attempts a record stands for, since several lines may describe one.
+//! *Typos* are a few failures that a successful logon followed.
 //!
-//! A `window` argument holds the event's counts of recent activity, which rules and models read. A
-//! *report* says how many new attempts a record stands for, since several lines may describe one.
-//! *Typos* are a few failures that a successful logon followed. *Habits* are the hosts, sources and
-//! hours that an account has used on several days.
-//!
-//! A history counts by *member*: the accounts of a source or destination, or the source networks of
-//! an account. Its `own_failures` are those of this logon's member, and a member has *recovered* if
-//! it logged on after failing. A *gateway* is a source from which many accounts log on, such as a
-//! VPN. `touch` and `touch_by` return a table's entry, and create it if necessary.
+//! A logon history's `own_failures` are those of this logon's member: its account, or its source
+//! network in the history of an account.
 
 use super::attempts::{Report, text_hash};
 use super::logon_history::{LogonHistory, Summary};

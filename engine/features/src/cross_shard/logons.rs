@@ -1,7 +1,6 @@
 //! Per-source logon state, with deduplication of failures that several logs report.
 //!
-//! A *reporter* is one service in one log. A `RotatingWindow` has the current period in `now` and
-//! the previous one in `before`, and a `DistinctSketch` estimates a number of distinct hashes.
+//! A *reporter* is one service in one log.
 
 use super::attempts::text_hash;
 use crate::sketch::{DistinctSketch, RotatingWindow};

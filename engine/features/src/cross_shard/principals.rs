@@ -1,10 +1,7 @@
 //! The state of the principals that make API calls: the operations, regions, networks and clients
 //! that each has used, and its recent activity.
 //!
-//! A *principal* is a user or role of a cloud platform. A `window` argument holds the event's
-//! counts of recent activity, which rules and models read. `owner` tells the next checkpoint which
-//! entities changed a table entry. An entry has several *timelines*, so that a backfill or a wrong
-//! clock is counted apart.
+//! A *principal* is a user or role of a cloud platform.
 
 use super::CrossShardState;
 use crate::rows::api_calls::{client_name, operation_hash};

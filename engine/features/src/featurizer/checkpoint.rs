@@ -1,12 +1,7 @@
 //! Checkpointing and restoring a shard's state.
 //!
-//! A *hot* entity has full windows, which include its *compact* state. The compact table keeps a
-//! copy of that, which survives the entity's eviction from the hot table.
-//!
-//! A *checkpoint* copies changed state, so that analysis can continue after a restart or on another
-//! node. An *entry* is the serialized state of one key in one table, and its *owner* is the ID of
-//! the entity that it describes. A table's `touch` returns the state of a key in the selected site,
-//! and inserts the default if there is none.
+//! A hot entity's windows include its compact state. The compact table keeps a copy of that, which
+//! survives the entity's eviction from the hot table.
 
 use super::Featurizer;
 use crate::source_state::SourceState;

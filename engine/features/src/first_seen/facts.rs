@@ -3,8 +3,7 @@
 //! A *fact* describes a new value, such as `service updater`. A *visit* is the activity of a host
 //! or account after it was reached from a network that is new to the site.
 //!
-//! An example's *context* is its list of named texts besides the event. A `window` argument holds
-//! the values that the feature stage has computed for the event.
+//! An example's *context* is its list of named texts besides the event.
 
 use super::{Owner, observations};
 use crate::table::{StateTable, Table as _};

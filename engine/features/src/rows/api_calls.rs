@@ -1,8 +1,5 @@
 //! Features of an API call: its operation, region and client, and how they compare with the
 //! principal's history.
-//!
-//! A *principal* is the user or role that makes a call. A `window` argument holds the event's
-//! counts of recent activity, which rules and models read.
 
 use crate::rows::FeatureRow;
 use crate::window_fields::{WindowField, WindowValues};

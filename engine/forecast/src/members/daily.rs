@@ -1,11 +1,5 @@
 //! Autoregression on day-over-day differences, which tracks a changing level and daily profile. For
 //! seasonal differencing, see Box and Jenkins, "Time series analysis", 1970, chapter 9.
-//!
-//! `past.z` holds the values on the modelling scale, such as their logarithms. For hourly data, the
-//! short season is a day and the long one a week.
-//!
-//! A `Member` is one of the methods whose forecasts are combined. It is fitted once, and then
-//! forecasts from a `past` that may have grown since.
 
 use super::lags;
 use crate::linear::{DesignMatrix, Prior, predict_next};

@@ -1,10 +1,6 @@
 //! Classical decomposition with medians: a weekly profile around a moving average, plus an
 //! autoregression on the remainder. For the smooth counterpart, see Cleveland et al., "STL: a
 //! seasonal-trend decomposition procedure based on loess", 1990.
-//!
-//! `past.z` holds the values on the modelling scale, such as their logarithms. For hourly data, the
-//! short season is a day and the long one a week. `past.long(at)` is the position of index `at`
-//! within the long season. A `Member` is one of the methods whose forecasts are combined.
 
 use super::lags;
 use crate::linear::{DesignMatrix, Prior, predict_next};

@@ -1,8 +1,8 @@
 //! Baseline that predicts the last week's median for every step. It is hard to beat when arrivals
 //! are mostly noise.
 //!
-//! A *member* is one forecasting method. This one has no parameters to fit. `seasons.long` is the
-//! number of steps in a week, and `horizon` the number to forecast.
+//! It has no parameters to fit. `seasons.long` is the number of steps in a week, and `horizon` the
+//! number to forecast.
 
 use crate::member::{Member, Observations};
 use crate::series::Seasons;

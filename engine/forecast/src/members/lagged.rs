@@ -4,11 +4,6 @@
 //! The coefficients are shrunk towards a double seasonal autoregression on the previous hour, day
 //! and week. This is the ARMA benchmark in Taylor, "Short-term electricity demand forecasting using
 //! double seasonal exponential smoothing", JORS 2003.
-//!
-//! `past.z` holds the values on the modelling scale, such as their logarithms. For hourly data, the
-//! short season is a day and the long one a week.
-//! `past.short(at)` and `past.long(at)` are the positions of an index within those seasons. This is
-//! one *member* of an ensemble, which weights the members' forecasts by their errors.
 
 use super::{lags, range};
 use crate::linear::{DesignMatrix, Prior, predict_next};

@@ -4,11 +4,6 @@
 //! Attack counts are mostly noise around a level, so an unshrunk daily profile estimated from one
 //! month hurts accuracy. The profile is shrunk by the fraction of its variance that is estimation
 //! error, following James and Stein, "Estimation with quadratic loss", 1961.
-//!
-//! `past.z` holds the values on the modelling scale, such as their logarithms. For hourly data, the
-//! short season is a day and the long one a week.
-//!
-//! `past.short(i)` is the position of value `i` within the short season, such as its hour of day.
 
 use crate::member::{Member, Observations};
 use crate::series::Seasons;

@@ -5,9 +5,6 @@
 //! forecasting", EJOR 2010. The forecast averages several good parameter sets, which is more
 //! accurate than using the best one (Hyndman and Athanasopoulos, "Forecasting: principles and
 //! practice", 13.4).
-//!
-//! `past.z` holds the values on the modelling scale, such as their logarithms. For hourly data, the
-//! short season is a day and the long one a week.
 
 use crate::member::{Member, Observations};
 use crate::series::Seasons;

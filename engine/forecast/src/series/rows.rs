@@ -1,7 +1,4 @@
 //! Builds a series from `(time, value)` rows. Irregularities are handled by policy and counted.
-//!
-//! A *grid* divides time into equal *steps*, such as hours, and a series has one value per step. A
-//! *season* is the number of steps after which the pattern repeats, such as a day's.
 
 use super::{Error, Grid, Series, check};
 use crate::limits::{MAX_ROWS, MAX_STEPS};

@@ -5,9 +5,6 @@
 //! single window over the whole horizon has a precision and recall of 1. Per-step counts are
 //! therefore the deciding metric.
 //!
-//! An origin is a point in the past from which a forecast is made and compared with what followed.
-//! The long season is a week.
-//!
 //! A step is *critical* if its value exceeds a capacity threshold. A *window* is a predicted run of
 //! such steps, and an *episode* an actual one. Runs at most `gap` steps apart count as one.
 

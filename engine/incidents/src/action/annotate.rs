@@ -1,8 +1,7 @@
 //! Plans the changes of an incident's tags, pinned events and severity.
 //!
-//! The planner reads a `derivation` of the incidents, and collects new records in `effects`.
-//! Tags and pins are *attachments*, which are stored like comments. `note` adds an entry to the
-//! incident's history, and a *stamp* is the logical time that orders all records.
+//! The planner reads a `derivation` of the incidents, and collects new records in `effects`. `note`
+//! adds an entry to the incident's history.
 
 use super::{Error, Planner};
 use crate::annotation::{Annotation, MAX_PINS, MAX_TAGS, PinnedEvent, normalize_tag};

@@ -1,15 +1,14 @@
 //! Chooses the key by which each finding is grouped into an incident.
 //!
-//! A *sweeper* is an external entity that reaches many internal hosts. A *crowd* is an entity that
-//! stands for many sources. *Background* is failed guessing and scanning from outside.
+//! A *sweeper* is an external entity that reaches many internal hosts.
 //!
 //! Findings with equal keys form one incident. `incident_key` tries, in order: a flood, an
 //! intrusion, the background, an internal entity, its remote peer, a sweeper, and last the kind of
 //! attack with its victim. A *family* is a set of classes that call for the same response.
 //!
-//! Other nodes see only a sample of a finding's targets, the *replicated* ones, so keys depend only
-//! on those. A *self-reported* finding comes from the host's own log, which shows that the host is
-//! internal. An *overflow finding* collects the events for which a node's table had no room.
+//! Keys depend only on the replicated sample of a finding's targets. A *self-reported* finding
+//! comes from the host's own log, which shows that the host is internal. An *overflow finding*
+//! collects the events for which a node's table had no room.
 
 use super::{
     ClassFamily, Escalations, FindingGroup, IncidentKey, MIN_SWEEP_HOSTS, background, intrusions,

@@ -2,10 +2,6 @@
 //! receives, and that needs no analyst.
 //!
 //! In doubt, a finding is not background.
-//!
-//! A *crowd* is an entity that stands for many sources, such as those of a flood. A finding lists
-//! its *targets* as text, such as `10.0.0.5:22/tcp`. Other nodes see only a sample, the
-//! *replicated* targets, so decisions read only those.
 
 use super::ClassFamily;
 use super::intrusions::SOURCE_SECS;

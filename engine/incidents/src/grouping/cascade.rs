@@ -3,8 +3,7 @@
 //! Each finding rises by at most one level. More findings never lower the result.
 //!
 //! The attack on the victim is the *cause*, and the victim's own attack is the *effect*, whose
-//! severity is raised. A *subject* is a host or account under one canonical name, whichever log
-//! reported it.
+//! severity is raised.
 
 use super::escalation::RaisedFinding;
 use super::subjects::Subjects;

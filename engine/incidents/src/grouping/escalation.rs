@@ -4,10 +4,7 @@
 //! Escalations are derived and never stored. Leaving out a finding, as a false positive label does,
 //! therefore takes back everything that it caused, and all nodes agree without coordination.
 //!
-//! An *attack chain* is a sequence of findings, its *steps*, that matches a correlation rule. In a
-//! *cascade*, a victim goes on to attack others. A slow intrusion consists of *weak signals*: minor
-//! evidence of several tactics within a week. A *subject* is a host or account under one canonical
-//! name, whichever log reported it. *Precedence* orders incidents of equal severity.
+//! *Precedence* orders incidents of equal severity.
 
 use super::background::{Background, BackgroundSeverity};
 use super::connections::{self, Connection, Connections};

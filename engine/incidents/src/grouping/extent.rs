@@ -1,9 +1,7 @@
 //! Detects whether a finding adds a higher severity, a tactic or a victim to an incident.
 //! Such growth justifies another notification, and can overturn an analyst's earlier decision.
 //!
-//! A finding's class stands for its ATT&CK tactic. A finding lists its *targets* as text, such as
-//! `10.0.0.5:22/tcp`. Other nodes see only a sample, the *replicated* targets, so decisions read
-//! only those.
+//! A finding's class stands for its ATT&CK tactic.
 
 use domain::targets::{replicated_targets, target_account};
 use domain::{Finding, FindingClass, Severity, Text};

@@ -1,9 +1,5 @@
 //! Follows an intruder: the attempts before a hostile logon, and what its account and its host do
 //! next, belong to the incident of the logon's source.
-//!
-//! A *subject* is a host or account under one canonical name, whichever log reported it. A finding
-//! lists its *targets* as text, such as `10.0.0.5:22/tcp`. Other nodes see only a sample, the
-//! *replicated* targets, so decisions read only those.
 
 use super::subjects::Subjects;
 use domain::entity::Entity;

@@ -1,7 +1,6 @@
 //! Joins groups with different keys that are about one identity, attack chain or intrusion.
 //!
-//! A *group* holds the findings of one future incident, which have its *key* in common. An
-//! *attack chain* is a sequence of findings, its *steps*, that matches a correlation rule.
+//! A *group* holds the findings of one future incident, which have its *key* in common.
 
 use super::subjects::Subjects;
 use super::{Escalations, FindingGroup, IncidentKey};

@@ -1,9 +1,5 @@
 //! The recommended response to an incident, by ATT&CK technique.
 //!
-//! A *crowd* is an entity that stands for many sources, such as those of a flood. A finding lists
-//! its *targets* as text, such as `10.0.0.5:22/tcp`. Other nodes see only a sample, the
-//! *replicated* targets, so decisions read only those.
-//!
 //! The texts are in `recommendations.txt`. Each *block* of steps there is keyed by techniques,
 //! finding classes or special cases such as `flood`.
 

@@ -1,7 +1,6 @@
 //! Incident titles and sort order. A title names the entity and the worst thing that happened.
 //!
-//! A *hypothesis* is a finding that the window models made without a rule. A *crowd* is an entity
-//! that stands for many sources.
+//! A *hypothesis* is a finding that the window models made without a rule.
 //!
 //! An *actor* is an entity with findings in the incident. An incident is *corroborated* if both a
 //! rule and the window models report it.

@@ -1,8 +1,8 @@
 //! Finds slow intrusions: weak signals of several tactics on one host or account within a week.
 //!
-//! A *subject* is a host or account under its canonical name. Its evidence consists of findings of
-//! low severity and of *signals*: model scores just below the alert threshold. On a host whose logs
-//! show causes, only the findings of one activity add up.
+//! A subject's evidence consists of findings of low severity and of *signals*: model scores just
+//! below the alert threshold. On a host whose logs show causes, only the findings of one activity
+//! add up.
 
 use super::connections::observations;
 use super::escalation::RaisedFinding;

@@ -1,7 +1,7 @@
 //! Delimited tables: detects which columns hold indicators and which hold metadata.
 //!
 //! Each threat intelligence feed has its own columns, as in `2026-01-01,203.0.113.9,mirai`, and
-//! some have no header. An *indicator* is an address, domain, URL or file hash to watch for.
+//! some have no header.
 
 use super::range::AddressRange;
 use super::{Collector, join_non_empty, reason};

@@ -1,9 +1,5 @@
 //! Classifies a row as one of the labelled attack types, using a Bayesian posterior over its binned
 //! columns. Rows that resemble no label are classified as `unknown`.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. *Encoding* a
-//! block turns its raw numbers and hashed categories into the scaled columns that models read,
-//! numbers first.
 
 use models::block::Block;
 use models::detectors::bayes::posterior::{ClassProbability, Error, MAX_FEATURES, Posterior};

@@ -1,12 +1,7 @@
 //! Measures the faithfulness of explanations: whether neutralizing the named features lowers the
 //! score, whether the attributions add up, and whether counterfactuals flip the verdict.
 //!
-//! Neutralizing a feature gives it a typical value. A counterfactual is a set of changes that
-//! should make a flagged row benign. A replay holds a row's inputs, so that it can be scored again.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. *Encoding* a
-//! block turns its raw numbers and hashed categories into the scaled columns that models read,
-//! numbers first. A *dossier* is the full explanation of a verdict.
+//! Neutralizing a feature gives it a typical value.
 
 use super::evaluator::Evaluator;
 use detection::dossier::{decide, dossier};

@@ -1,8 +1,4 @@
 //! Converts a flow capture to the same feature rows as `detect`, including history and windows.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. *Encoding* a
-//! block turns its raw numbers and hashed categories into the scaled columns that models read,
-//! numbers first.
 
 use super::evaluator::{Evaluator, ScoredRow};
 use domain::{EventBatch, EventClass};

@@ -1,8 +1,5 @@
 //! Evaluation results: metrics, curves and calibration for the ensemble and each detector, and
 //! detections per label. Rendering is left to the caller.
-//!
-//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
-//! 2 means one in a hundred.
 
 use super::baselines::Baseline;
 use super::evaluator::ScoredRow;

@@ -3,9 +3,7 @@
 //!
 //! No other detector reads tokens, so this one decides alone at its own calibrated threshold.
 //!
-//! Each event name becomes a number, its *token*. The detector reads a *block* with one row per
-//! event, which has the token and, as its *history*, those before it. The *budget* is the accepted
-//! rate of false positives.
+//! Each event name becomes a token, and the detector reads one row per event.
 
 use super::units::{self, Error, ScoredUnits};
 use crate::holdout::hold_out;

@@ -5,8 +5,7 @@
 //! converts any sheet with the same columns to a block. The caller reads the files and interprets
 //! the column names. An empty cell is a missing value, and numbers use a decimal point.
 //!
-//! A *block* is the detectors' input: a matrix of numbers and one of hashed categories. A table has
-//! no event sequences, so the block's tokens and histories stay empty.
+//! A table has no event sequences, so the block's tokens and histories stay empty.
 
 use domain::entity::hash_bytes;
 use domain::{EntityId, Timestamp};

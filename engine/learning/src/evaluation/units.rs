@@ -2,9 +2,6 @@
 //!
 //! A unit's score aggregates its row scores. It is calibrated on held-out training units and
 //! compared with the budget's threshold, as the ensemble does with a single detector's row score.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. The *budget*
-//! is the accepted rate of false positives.
 
 use domain::DetectorKind;
 use models::block::Block;

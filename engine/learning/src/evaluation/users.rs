@@ -5,13 +5,9 @@
 //! No other detector has per-account history, so this one decides alone at its own calibrated
 //! threshold.
 //!
-//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
-//! 2 means one in a hundred.
-//!
 //! A *block* of commands is the unit that is judged, and it is *clean* if the owner is known to
 //! have typed it. The type `Block` is something else: the detector's input, with one row per
-//! command. A *token* is a small integer that summarizes an event for the sequence detector, and a
-//! *history* is the entity's preceding tokens.
+//! command.
 
 use super::units::{self, Error, ScoredUnits};
 use domain::Timestamp;

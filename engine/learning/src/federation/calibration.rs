@@ -1,11 +1,8 @@
 //! Calibrates combined models on real rows, whose scores differ from those of synthetic ones.
 //!
-//! In federated training, regions share no rows. Each calibrates the combined models on its own
-//! rows, and the median of the results is used. A *calibrator* maps scores to tails. The ensemble,
-//! a `Blend`, has two: `decision` for flagging an event, and `rank` for ordering events.
-//!
-//! A tail is a calibrated score: −log10 of the share of benign rows that score at least as high, so
-//! 2 means one in a hundred.
+//! Each region calibrates the combined models on its own rows, and the median of the results is
+//! used. The ensemble, a `Blend`, has two calibrators: `decision` for flagging an event, and `rank`
+//! for ordering events.
 
 use super::median;
 use crate::training::{CalibrationModels, weight_metrics};

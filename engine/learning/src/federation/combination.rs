@@ -1,10 +1,6 @@
 //! Combines the regions' densities so that no single region can make a behaviour normal.
 //!
-//! A density is a region's statistical model of its rows. It consists of components, each of which
-//! describes a group of similar rows.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A
-//! *synthetic* row is drawn at random from a density, so it describes no real event.
+//! A *synthetic* row is drawn at random from a density, so it describes no real event.
 
 use super::{Density, MIN_REGIONS};
 use crate::recent::UNUSUAL_SCORE;

@@ -1,12 +1,9 @@
 //! The model that a region trains and shares: a mixture in which each component is a group of
-//! similar rows, described by one coarse histogram per column.
-//! Whoever receives it draws synthetic rows to train on, so no real row leaves the region. A *row*
-//! holds the features of one event, and a *block* the rows of one event class.
+//! similar rows, described by one coarse histogram per column. Whoever receives it draws synthetic
+//! rows to train on, so no real row leaves the region.
 //!
 //! Histograms, unlike Gaussians, preserve the flags and small counts that most columns hold. Within
 //! a component the columns are independent, so it does not record which values occurred together.
-//!
-//! A token is a row's type of event, as the sequence detector reads it.
 
 use crate::scoring::encoded;
 use domain::entropy::Rng;

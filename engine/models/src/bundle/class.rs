@@ -1,7 +1,6 @@
 //! Serialization and validation of one event class in a bundle.
 //!
-//! An *artifact* is one encoded model with a record of the run that trained it. The *reference
-//! rows* are a few training inputs, stored with their scores.
+//! An *artifact* is one encoded model with a record of the run that trained it.
 
 use super::{Artifact, CalibratedModel, ClassModels, Error, ReferenceSet};
 use crate::blend::Blend;

@@ -1,8 +1,4 @@
 //! Reference rows stored in a bundle, with the exact scores that its models must reproduce.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *token* is
-//! a small integer that summarizes an event for the sequence detector, and a *history* is the
-//! entity's preceding tokens.
 
 use super::{CalibratedModel, ClassModels};
 use crate::block::{Block, History, Token};

@@ -1,7 +1,4 @@
 //! Adjusts a calibrator with analyst feedback.
-//!
-//! A calibrator maps a score to its *tail*, −log10 of the share of benign rows that reach it. It
-//! uses a table of *knots*, pairs of score and tail, and a fitted distribution above the last knot.
 
 use super::Calibrator;
 

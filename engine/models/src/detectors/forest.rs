@@ -7,10 +7,6 @@
 //! sends many rows through all trees at once.
 //!
 //! Here h is a row's path length, ψ the rows sampled per tree, and c(ψ) their average path length.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. *Encoding* a
-//! block turns its raw numbers and hashed categories into the scaled columns that models read,
-//! numbers first.
 
 use crate::block::Block;
 use crate::detector::{

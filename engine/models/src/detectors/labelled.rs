@@ -10,8 +10,7 @@
 //! With few attacks, extremely randomized trees (`random`) perform better. They use log-scaled
 //! numeric features, encode categories by their rarity among benign rows, and score from 0 to 1.
 //!
-//! A *row* holds the features of one event, and a *block* the rows of one event class: numbers in
-//! `raw`, and the hashes of categorical values in `categories`.
+//! A block has its numbers in `raw`, and the hashes of categorical values in `categories`.
 
 use crate::block::Block;
 use crate::detector::{CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, Trainer};

@@ -6,8 +6,7 @@
 //! (`scan`) that never changes the result. A spatial index would be slower at twenty columns.
 //! Hosts repeat themselves, so a scorer also remembers the scores of recent rows.
 //!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. The rows of
-//! the benign sample are called *points*.
+//! The rows of the benign sample are called *points*.
 
 use crate::block::Block;
 use crate::detector::{

@@ -9,9 +9,7 @@
 //! 4. `derive` and the transformations reshape the fields, and `drop` and `mask` hide secrets.
 //! 5. The *mapping*, which consists of `map`, `add` and `events`, builds the event.
 //!
-//! An *added* parser is one that a user supplies. An *envelope* is what a shipper or container
-//! runtime puts around a record. The *tag* of a syslog header names the program, as in
-//! `sshd[812]:`.
+//! The *tag* of a syslog header names the program, as in `sshd[812]:`.
 
 use super::definition::{Definition, ParserTest, Reader};
 use super::derivation::Derivation;

@@ -1,11 +1,9 @@
 //! The typed fields that a parser can fill, by event class.
 //!
-//! An event has *typed* fields, which are members of its structs and which detectors read. Those
-//! that are specific to its class are in its *body*. All others are *untyped*: names and values in
-//! the list `extra`.
+//! Detectors read an event's typed fields. Those that are specific to its class are in its *body*.
 //!
-//! A *slot* is a typed field as a parser's YAML names it. With `map: {src_ip: client}`, the value
-//! of the record's field `client` goes to the setter of the slot `src_ip`, which converts it and
+//! A parser's YAML refers to each by its slot's name. With `map: {src_ip: client}`, the value of
+//! the record's field `client` goes to the setter of the slot `src_ip`, which converts it and
 //! stores it in the [`Draft`]. If the value is invalid, the record is quarantined.
 
 use crate::error::{Error, abbreviate};

@@ -3,9 +3,9 @@
 //! A table with both endpoints of a connection yields flows, with `label` and `detailed-label` as
 //! ground truth. Any other table yields generic events. An empty cell is an unset field.
 //!
-//! The header gives each column a kind. A *slot* is a typed field of the event, which a cell fills
-//! in the same way as in a Zeek log, and `Slot::Extra` keeps the cell as an untyped field. Other
-//! kinds, such as TCP flags or an end time, are *hints* that are combined at the end of the row.
+//! The header gives each column a kind. A cell fills a slot in the same way as in a Zeek log, and
+//! `Slot::Extra` keeps the cell as an untyped field. Other kinds, such as TCP flags or an end time,
+//! are *hints* that are combined at the end of the row.
 
 use crate::error::Error;
 use crate::number::parse_digits;

@@ -2,8 +2,7 @@
 //!
 //! Each function returns `None` if no parser recognizes the record.
 //!
-//! An *envelope* is what a shipper or container runtime has put around a record. It supplies the
-//! time, host and program if the record has none. *Added* parsers are those that a user supplies.
+//! An envelope supplies the time, host and program if the record has none.
 
 use super::syslog::history::History;
 use super::{DecoderOptions, ParseContext, syslog};

@@ -6,8 +6,8 @@
 //! an `invalid_utf8` field. Transport framing (RFC 6587) is left to the source.
 //!
 //! A typical line is `<38>Dec 14 09:00:00 web1 sshd[812]: message`, where `sshd[812]:` is the
-//! *tag*. An *envelope* is what a shipper, journal or container runtime has put around a line, with
-//! its own time, host and program. `declared` holds the parsers that are defined in YAML.
+//! *tag*. An envelope around the line has its own time, host and program. `declared` holds the
+//! parsers that are defined in YAML.
 
 mod header;
 pub(crate) mod history;

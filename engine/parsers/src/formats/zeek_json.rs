@@ -4,9 +4,7 @@
 //! The log type comes from `_path`, or is inferred from the keys. `zeek` maps the fields. Nested
 //! objects, such as the `id` that shippers expand, are flattened to dotted names.
 //!
-//! A record looks like `{"_path":"conn","ts":1767600000.5,"id.orig_h":"10.0.0.1",..}`. *Path* is
-//! Zeek's word for the name of a log, and a *slot* is the typed field of the event that a key
-//! fills.
+//! A record looks like `{"_path":"conn","ts":1767600000.5,"id.orig_h":"10.0.0.1",..}`.
 
 use crate::error::Error;
 use crate::json::{self, ExpectedName, Fields, Reader};

@@ -5,8 +5,7 @@
 //! the fields. Escapes (`\xHH`, `\\`) are decoded if the result is valid UTF-8.
 //!
 //! A *directive* is a header line, such as `#path conn`, which names the log, or
-//! `#fields ts uid id.orig_h ..`. `state` is the source's current header. A column's *slot* is the
-//! typed field of the event that it fills, or `Slot::Extra` if it is kept by name.
+//! `#fields ts uid id.orig_h ..`. `state` is the source's current header.
 
 mod byte_positions;
 mod layouts;

@@ -1,9 +1,8 @@
 //! The header of a tabular log, which maps each column to an event field once for all rows.
 //!
-//! A *slot* is a typed field of the event. Several columns may fit one, such as `timestamp` and
-//! `date`, so their names are ranked. The *date order* says whether `01/02/2026` has the day or the
-//! month first, and is *resolved* by looking at the first rows. *Day numbers* are a spreadsheet's
-//! times, such as `46023.5`.
+//! Several columns may fit one slot, such as `timestamp` and `date`, so their names are ranked. The
+//! *date order* says whether `01/02/2026` has the day or the month first, and is *resolved* by
+//! looking at the first rows. *Day numbers* are a spreadsheet's times, such as `46023.5`.
 //!
 //! A decoder's checkpoint stores a header as its separator and names, and derives the rest again.
 

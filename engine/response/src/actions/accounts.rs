@@ -4,11 +4,6 @@
 //! request. Each file records the account and its state before the first lock. A single fixed
 //! script runs on the machine, with the account and key passed as arguments and never interpolated.
 //! Locks do not expire, and open sessions are not terminated.
-//!
-//! Nothing here performs I/O. The caller invokes `perform` or `undo` repeatedly with all `replies`
-//! so far, and gets the next request to execute, or the result. `reconcile` derives that from a
-//! `Reconciler`: it reads the state, changes it if `outcome` is `None`, and reads it again. An
-//! *action request* is one command of a playbook run, and its *key* identifies it.
 
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};

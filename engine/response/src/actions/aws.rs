@@ -4,10 +4,6 @@
 //! track the owner of a change. An action request therefore first writes a tag with its key and
 //! undo data, and removes that tag last. After a crash, the next attempt resumes from the tags.
 //! Changes never expire on their own.
-//!
-//! Nothing here performs I/O. The node calls `perform` or `undo` repeatedly with all `replies` so
-//! far, at first none, and executes each `Progress::Request` that it gets back. An *action request*
-//! is one command of a playbook run, and its *key* stays the same when it is retried.
 
 mod acl;
 mod instance;

@@ -1,7 +1,7 @@
 //! Confines a run to what a region may do while it is cut off from the rest of the cluster.
 //!
 //! Nobody outside can watch or stop such a run. It may therefore only deny traffic, on actuators
-//! (external systems, such as firewalls) that are in the region and lift the block by themselves.
+//! that are in the region and lift the block by themselves.
 
 use super::openc2::{OpenC2Action, OpenC2Command};
 use super::routing::built_in_actuators;

@@ -4,12 +4,7 @@
 //! CrowdSec does not validate its input or deduplicate requests.
 //!
 //! In CrowdSec, a decision is a ban, its scenario is the stated reason, and a bouncer is the
-//! firewall or proxy plugin that applies it. An action key identifies one action request, and stays
-//! the same when the request is retried.
-//!
-//! Nothing here performs I/O. The node calls `perform` or `undo` repeatedly with all `replies` so
-//! far, at first none, and executes each `Progress::Request` that it gets back. `reconcile` has a
-//! `Reconciler` read the state, change it unless `outcome` accepts it, and read it again.
+//! firewall or proxy plugin that applies it.
 
 use super::host::Endpoint;
 use super::openc2::{OpenC2Action, OpenC2Command, OpenC2Target};

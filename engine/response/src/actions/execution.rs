@@ -3,12 +3,8 @@
 //! If an actuator fails, the earlier ones are rolled back, so the request is applied completely or
 //! not at all.
 //!
-//! An actuator is an external system that a playbook can change, such as a firewall. Nothing here
-//! performs I/O: the caller performs each returned request and passes in the reply.
-//!
-//! A *task* is the part of the request for one actuator. It derives its next step from all of its
-//! replies so far. An *effect* is what it leaves behind, such as a blocking rule, and the `budget`
-//! limits the effects per hour.
+//! Each actuator's task derives its next step from all of its replies so far. The `budget` limits
+//! the effects per hour.
 
 use super::routing::tasks_of_effects;
 use super::{ActuatorTask, AppliedEffect, Error, IoReply, IoRequest, Progress, SiteConfig, tasks};

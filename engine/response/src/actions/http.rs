@@ -3,9 +3,6 @@
 //! An arbitrary API cannot be read back, so its status code is trusted, and only a playbook step
 //! can undo its effects. A request that may already have been sent is repeated only if its method
 //! is idempotent.
-//!
-//! This module performs no I/O. An operation is called repeatedly with the `replies` so far, at
-//! first none, and returns either the next request for its caller to send or the result.
 
 use super::task::{Attempt, Operation, UndoAttempt};
 use super::{AppliedEffect, IoReply, IoRequest, Progress, UndoToken, redact_urls};

@@ -5,13 +5,8 @@
 //! increments a generation number (optimistic concurrency control). If another change came first,
 //! the transaction fails as a whole and is retried after rereading the table.
 //!
-//! An action key identifies one action request, and stays the same when the request is retried.
 //! Several requests can block the same address, which stays blocked until the last of them is
 //! undone or expires.
-//!
-//! Nothing here performs I/O. `perform` and `undo` are called repeatedly with all `replies` so far,
-//! at first none, and return the next request or the result. `reconcile` drives a `Reconciler` that
-//! way: it reads the table, sends the `change` unless there is an `outcome`, and reads it again.
 
 mod batch;
 mod limit;

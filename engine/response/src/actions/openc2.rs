@@ -1,10 +1,7 @@
 //! OpenC2 commands: parses them for the built-in actuators and sends them to external ones.
 //!
-//! OpenC2 is an OASIS standard for commands to actuators, which are systems such as firewalls. For
-//! example, `{"action":"deny","target":{"ipv4_net":"203.0.113.7/32"}}` blocks an address.
-//!
-//! The functions that take `replies` perform no I/O. They are called repeatedly with the replies so
-//! far, at first none, and return the next request or their result.
+//! OpenC2 is an OASIS standard for commands to actuators. For example,
+//! `{"action":"deny","target":{"ipv4_net":"203.0.113.7/32"}}` blocks an address.
 
 mod unknown;
 

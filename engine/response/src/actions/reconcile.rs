@@ -1,7 +1,7 @@
 //! The loop shared by most actuators: read the state, change it if necessary, and read it again.
 //!
-//! It performs no I/O. The caller executes each `Progress::Request`, appends the reply to
-//! `replies`, and calls again. `Progress::Unknown` means that a change may have taken effect.
+//! `reconcile` has a `Reconciler` read the state, and sends its `change` unless there is an
+//! `outcome`. `Progress::Unknown` means that a change may have taken effect.
 
 use super::{IoReply, IoRequest, Progress};
 

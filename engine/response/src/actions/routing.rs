@@ -1,8 +1,5 @@
 //! Routes an action request to its actuators.
 //!
-//! An actuator is an external system that a playbook can change, such as a firewall. An action
-//! request is a command of a playbook step, with its variables filled in.
-//! In CACAO, its *agent* executes the command, and its *target* is what the command acts on.
 //! `SiteConfig` is the operator's configuration of the actuators.
 
 use super::http::HttpCall;

@@ -2,9 +2,6 @@
 //!
 //! The effect of a command is unknown, so it is treated as mutating, its exit code is trusted, and
 //! it is never run twice. Variables are quoted when the action request is created.
-//!
-//! Nothing here performs I/O. The caller first passes no `replies` and gets a request, performs it,
-//! and calls again with the reply. In CACAO, a step's *agent* executes a command on its *target*.
 
 use super::http::{host, port};
 use super::task::{Attempt, Operation};

@@ -1,9 +1,4 @@
 //! The interface that actuators implement, and the task that runs their operations safely.
-//!
-//! An actuator is an external system that a playbook can change, such as a firewall. An operation
-//! is one such change, and its effect is what it leaves behind, such as a blocking rule. Operations
-//! perform no I/O: given the replies so far, they return the next request or their result. An
-//! action key identifies one action request, and stays the same when the request is retried.
 
 use super::host::Endpoint;
 use super::openc2::OpenC2Command;

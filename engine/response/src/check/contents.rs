@@ -1,8 +1,7 @@
 //! Checks the contents of steps: variables, conditions, requests, agents and targets.
 //!
 //! Problems in a playbook are added to `Diagnostics` with a JSON pointer to their place. A
-//! *violation* departs from the CACAO standard without preventing a run. It has the `schema_level`:
-//! an error in a strict check, and a warning in an import.
+//! violation has the `schema_level`: an error in a strict check, and a warning in an import.
 
 use super::flow::{entry_points, reachable};
 use super::{Diagnostics, ProblemLevel, pointer};

@@ -1,7 +1,6 @@
 //! Control flow checks: every edge leads to a step, every step is reachable, and every path ends.
 //!
-//! A *violation* is a deviation from the CACAO standard, which is an error in a strict check but
-//! only a warning in an import. `pointer` gives its place in the playbook as a JSON pointer.
+//! `pointer` gives a problem's place in the playbook as a JSON pointer.
 
 use super::{Diagnostics, pointer};
 use crate::document::{Id, Playbook, Step, StepKind};

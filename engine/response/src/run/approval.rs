@@ -1,9 +1,9 @@
 //! Approvals. A step starts only after users approve exactly the actions that it would issue.
 //!
-//! A `task` is the index of one execution of a step. Its actions are numbered from 0.
+//! A task's actions are numbered from 0.
 //!
-//! The run is a state machine. A function returns the transitions that the interpreter makes next,
-//! which are none while the task waits, and adds requests to the outside world to `effects`.
+//! A function returns the transitions that the interpreter makes next, which are none while the
+//! task waits, and adds requests to the outside world to `effects`.
 
 use super::interpreter::{Phase, Transition};
 use super::question::{Prompt, Question, UserAnswer};

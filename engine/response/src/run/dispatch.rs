@@ -1,12 +1,9 @@
 //! Issues action requests and processes their results.
 //!
-//! A `task` is an index into the run's executions of steps, and an `action` into its issued
-//! actions.
-//!
 //! A run performs no I/O. It appends `effects`, which ask its caller to execute an action or to
-//! question a user, and receives the results through the `on_*` methods. These return
-//! *transitions* for the interpreter, such as the end of a task. In CACAO, an *agent* executes a
-//! command on a *target*, and `out_args` names the variables, like `__ip__`, that take its output.
+//! question a user, and receives the results through the `on_*` methods. These return *transitions*
+//! for the interpreter, such as the end of a task. In CACAO, `out_args` names the variables, like
+//! `__ip__`, that take a command's output.
 
 use super::interpreter::{Phase, Transition};
 use super::question::{ActionStatus, IssuedAction, Prompt, Question, UserAnswer};

@@ -1,7 +1,7 @@
 //! The workflow interpreter: control flow between steps.
 //!
-//! A `task` is an index into the run's executions of steps. A `scope` is an index into its
-//! invocations of playbooks, each of which has its own variables.
+//! A `scope` is an index into the run's invocations of playbooks, each of which has its own
+//! variables.
 
 use super::{
     MAX_ITERATIONS, MAX_STEPS, Run, RunEffect, RunOutcome, RunState, Scope, deadline_after,

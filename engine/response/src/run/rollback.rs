@@ -1,11 +1,9 @@
 //! Rolls back a stopped run, undoing its effects in reverse order.
 //!
-//! A run is one execution of a playbook, a workflow that responds to an attack. Undoing an action
-//! reverts its change to an external system, for example by lifting a block.
+//! Undoing an action reverts its change to an external system, for example by lifting a block.
 //!
 //! The run performs no I/O. It emits each undo as a `RunEffect`, and learns the result through
-//! `on_undone`. `advance_rollback` is called repeatedly until the run has ended. An `action` number
-//! is an index into `Run::actions`, and a *task* is one execution of a playbook's step.
+//! `on_undone`. `advance_rollback` is called repeatedly until the run has ended.
 
 use super::question::{ActionStatus, IssuedAction, Prompt, Question};
 use super::{ACTION_TIMEOUT_SECS, Run, RunEffect, RunOutcome, RunState, deadline_after};

@@ -1,7 +1,4 @@
 //! Validates and starts a run.
-//!
-//! A run is one execution of a playbook, a workflow that responds to an attack. Playbooks are
-//! written in CACAO, an OASIS standard, and can call other playbooks.
 
 use super::{Run, RunEffect, RunState, Scope};
 use crate::check::unrunnable;

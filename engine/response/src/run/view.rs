@@ -1,7 +1,4 @@
 //! The status of each step of a run, for display as a graph.
-//!
-//! A run is one execution of a playbook, a workflow that responds to an attack. A task is one
-//! execution of a step, so a step in a loop has several.
 
 use super::interpreter::{Phase, StepTask};
 use super::question::ActionStatus;

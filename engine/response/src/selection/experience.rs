@@ -1,7 +1,7 @@
 //! Run outcomes and the success probabilities derived from them.
 //!
-//! A *run* is one execution of a playbook. Its *case* is the situation that it responded to: the
-//! finding's class, the affected asset's criticality and the region.
+//! A run's *case* is the situation that it responded to: the finding's class, the affected asset's
+//! criticality and the region.
 //!
 //! Nodes replicate outcomes as a CRDT: they may arrive in any order and more than once, and still
 //! produce bit-identical sums.

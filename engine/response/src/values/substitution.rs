@@ -1,7 +1,6 @@
 //! Substitutes variables into commands, agents and targets.
 //!
-//! In a playbook, an *agent* executes a command, and a *target* is the system that it acts on. The
-//! last argument of `substitute` selects the escaping that keeps a value from injecting syntax.
+//! The last argument of `substitute` selects the escaping that keeps a value from injecting syntax.
 
 use super::escape::{Json, OneLine, Plain, Url, Xml, substitute};
 use super::plain::is_plain;

@@ -5,12 +5,9 @@
 //! lowercases text on every comparison. For regular expressions, wildcards and keywords, it checks
 //! for required literals. Arrays and non-ASCII text are left to the engine.
 //!
-//! The *engine* is the rsigma library, which evaluates Sigma rules. A test is *exact* if it decides
-//! its part of the rule, and only *necessary* if passing it proves nothing. Only exact tests can
-//! reject under `not`. An *index* searches a field for the strings, or *patterns*, of all rules at
-//! once, and a test's *slot* locates its result.
-//!
-//! A *window field* is a number that describes recent activity, such as a source's failed logons.
+//! A test is *exact* if it decides its part of the rule, and only *necessary* if passing it proves
+//! nothing. Only exact tests can reject under `not`. A test's *slot* locates its result in the
+//! index.
 
 use crate::field::Field;
 use crate::index::{FieldLookups, IndexSlot};

@@ -3,9 +3,7 @@
 //! The encodings of [`Goal`] and [`Collector`](crate::Collector) are fixed, so these types travel
 //! beside them.
 //!
-//! A *scan* is one node's part of a search. The *goal* lists its outputs, and the *collector*
-//! holds a partial result, which is merged with those of other scans. The *census* records which
-//! fields the examined events have, for hints about the query.
+//! A *scan* is one node's part of a search.
 
 use super::Goal;
 use super::ranking::{RankedEvents, Ranking};

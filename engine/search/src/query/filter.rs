@@ -1,8 +1,8 @@
 //! A compiled filter, which can be evaluated on an event or column by column.
 //!
-//! A *term* tests one field, and is compiled to a Sigma *selection*. The *condition* combines the
-//! terms, to which it refers by index. The archive tests terms on the values in its columns,
-//! without restoring events. Every segment has columns for the raw record and a few *key* fields.
+//! A *term* tests one field. The *condition* combines the terms, to which it refers by index. The
+//! archive tests terms on the values in its columns, without restoring events. Every segment has
+//! columns for the raw record and a few *key* fields.
 
 use super::{Condition, Query, Term};
 use crate::error::QueryError;

@@ -1,8 +1,5 @@
 //! C2 beaconing. A compromised workstation makes small, periodic TLS connections to its controller,
 //! and occasionally exchanges more data for a task.
-//!
-//! This only generates synthetic log records. The generator calls `wake` repeatedly, each time at
-//! the simulated time that the previous call returned.
 
 use super::{ATTACKER_TTL, AttackContext, resolve_attacker};
 use crate::Behaviour;

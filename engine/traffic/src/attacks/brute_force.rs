@@ -1,8 +1,5 @@
 //! SSH brute force from one external address, or from a botnet that shares a word list. It can end
 //! with a successful login and an interactive session.
-//!
-//! The traffic generator calls `wake` for each connection, at the time that the previous call
-//! returned. `None` ends the attack.
 
 use super::AttackContext;
 use crate::Behaviour;

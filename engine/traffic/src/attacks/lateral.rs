@@ -1,8 +1,5 @@
 //! Lateral movement. Within an hour, a compromised workstation uses stolen administrator
 //! credentials to reach many machines over SMB, RDP, WinRM and SSH.
-//!
-//! This only generates synthetic log records. The generator calls `wake` repeatedly, each time at
-//! the simulated time that the previous call returned, until it returns `None`.
 
 use super::AttackContext;
 use crate::Behaviour;

@@ -1,10 +1,8 @@
 //! Attack campaigns. Each derives its actors, targets and timing from the seed and its index. It
 //! uses the same clients as benign traffic, and labels every record that it causes.
 //!
-//! A *campaign* is one simulated attack. Its *label* is the ground truth: the attacking hosts or
-//! accounts (*actors*) and their targets. Each kind has a module whose `plan` picks these and
-//! returns a behaviour. The behaviour's `wake` emits the next log records, and returns the time of
-//! its next step or `None` when it has finished.
+//! Each kind has a module whose `plan` picks the attacking hosts or accounts (*actors*) and their
+//! targets, and returns a behaviour.
 
 mod beacon;
 mod brute_force;

@@ -1,9 +1,8 @@
 //! Server access by administrators (SSH, RDP and sudo from the admin host), developers and staff
 //! behind NAT, including mistyped and expired passwords.
 //!
-//! The simulation calls `wake` to emit one session, and calls it again at the time that it returns.
-//! Outside working hours, that is shortly after work resumes. Pauses are in seconds, and `person`
-//! is an index into `world.people`.
+//! Each `wake` emits one session. Outside working hours, the next one is shortly after work
+//! resumes. Pauses are in seconds, and `person` is an index into `world.people`.
 
 use crate::Behaviour;
 use crate::client::Client;

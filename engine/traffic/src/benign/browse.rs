@@ -1,8 +1,8 @@
 //! Web browsing: sessions of page views with log-normal think times, sites chosen by popularity and
 //! personal taste, embedded resources, and heavy-tailed videos and downloads.
 //!
-//! This is part of a simulated office. A *site* here is a website, given by its index in
-//! `net.world.sites`. The methods of a `Client` emit the log records of its connections to `net`.
+//! A site is given by its index in `net.world.sites`. The methods of a `Client` emit the log
+//! records of its connections to `net`.
 
 use crate::Behaviour;
 use crate::client::{Client, HttpRequest, ProxyTunnel, TlsParams, UdpExchange};

@@ -1,9 +1,7 @@
 //! Fleet-wide activity: ping monitoring, updates, backups and the agent installed on every
 //! workstation.
 //!
-//! These are sources of benign, synthetic log records. The generator calls each one's `wake`
-//! repeatedly, at the simulated time that the previous call returned. A *site* here is an external
-//! server, and a `FlowShape` starts with the bytes sent and received. Port 8530 is that of WSUS.
+//! A `FlowShape` starts with the bytes sent and received. Port 8530 is that of WSUS.
 
 use crate::Behaviour;
 use crate::calendar::{at, day, hour_of_day, is_weekend};

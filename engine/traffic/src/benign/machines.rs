@@ -1,8 +1,5 @@
 //! Background traffic of machines: NTP, DHCP, service discovery, certificate checks, telemetry,
 //! updates, and antivirus lookups that resemble DNS tunnelling.
-//!
-//! The traffic generator calls `wake` repeatedly. Each call emits one action and returns the time
-//! of the next. A *site* here is an external website, identified by its index.
 
 use crate::Behaviour;
 use crate::client::{Client, DnsAnswer, HttpRequest, TlsParams, UdpExchange};

@@ -2,10 +2,8 @@
 //!
 //! User activity is scaled so that the total meets the scenario's rate. Machine activity is not.
 //!
-//! Each source of activity is a *behaviour*. Its `wake` emits the log records of one step and
-//! returns the time of the next. A *desk* is a workstation, and a *site* is an external host name.
-//! A `Client` makes a behaviour's connections. It is created from a random stream, an address and
-//! whether the machine runs Linux.
+//! A *desk* is a workstation. A `Client` makes a behaviour's connections. It is created from a
+//! random stream, an address and whether the machine runs Linux.
 
 mod admin;
 mod browse;

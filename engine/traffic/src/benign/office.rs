@@ -1,7 +1,6 @@
 //! A user's office traffic: the morning logon, directory and file servers, mail, intranet and
 //! printing.
 //!
-//! The simulation calls `wake` to emit one action, and calls it again at the time that it returns.
 //! A `FlowShape` gives a connection's bytes up and down, its `turns` (request-response exchanges)
 //! and its `idle` seconds.
 

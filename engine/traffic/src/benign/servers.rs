@@ -1,8 +1,5 @@
 //! Server jobs: periodic monitoring, cron, nightly backups, mail relay and an optional
 //! vulnerability scanner.
-//!
-//! Each job is a `Behaviour` of the simulated office. Its `wake` emits the log records of one step,
-//! and returns the time at which the generator calls it again, or `None` to end the job.
 
 use crate::Behaviour;
 use crate::calendar::{activity_level, at, day, hour_of_day};

@@ -1,8 +1,8 @@
 //! Windows story steps other than process creation: files, registry keys, DNS queries, connections,
 //! scripts, services and scheduled tasks.
 //!
-//! A *story* is a script of simulated host activity. Each step handled here is a verb and its text,
-//! such as `@file C:\a.log`, and is an action of the enclosing process.
+//! Each step handled here is a verb and its text, such as `@file C:\a.log`, and is an action of the
+//! enclosing process.
 
 use super::runner::{Account, Process, StoryRunner, fqdn, hash};
 use super::windows::{process_fields, utc};

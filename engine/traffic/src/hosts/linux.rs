@@ -1,11 +1,7 @@
 //! Linux story steps as auditd records. The simulated audit rules watch program executions, account
 //! and startup files, and connections made by interpreters.
 //!
-//! A *story* is a script of simulated host activity. Each step is a command line, or an action of
-//! the enclosing process such as `@file PATH`.
-//!
-//! An account's `number` is its UID, and `login` the UID that logged in, which survives `sudo`.
-//! `logon` is its session ID, or 0 for a daemon.
+//! Each step is a command line, or an action of the enclosing process such as `@file PATH`.
 
 use super::runner::{Account, Process, StoryRunner, hash};
 use crate::names;

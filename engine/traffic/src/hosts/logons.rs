@@ -1,9 +1,8 @@
 //! Windows logons, and the corresponding events on the domain controllers.
 //!
-//! A *story* is a script of simulated activity, whose *steps* each have a verb and a text. The
-//! runner plays it on `runner.host` and emits synthetic records. `runner.from` is the machine from
-//! which that host is being accessed, if any. In Windows' events, the *subject* is the account that
-//! requests a logon, and the *target* the one that logs on. `S-1-0-0` stands for no account.
+//! The runner plays a story on `runner.host`. `runner.from` is the machine from which that host is
+//! being accessed, if any. In Windows' events, the *subject* is the account that requests a logon,
+//! and the *target* the one that logs on. `S-1-0-0` stands for no account.
 
 use super::placeholders::DOMAIN;
 use super::runner::{Account, IntegrityLevel, Process, StoryRunner, fqdn};

@@ -4,8 +4,8 @@
 //! executes on a machine. `windows` and `linux` turn each step into log records. This module
 //! schedules the stories.
 //!
-//! The traffic generator calls a story's `wake` when it is due. The call emits the story's records
-//! and returns the time of the next run, or `None` if there is none.
+//! An account's `number` is its UID or RID, and `login` the UID that logged in, which survives
+//! `sudo`. `logon` is its session ID, or 0 for a Linux daemon.
 
 mod activity;
 mod linux;

@@ -1,10 +1,6 @@
 //! Expands the placeholders in story text. `{{a|b}}` picks an alternative, `{{3-9}}` picks a
 //! number, and the named placeholders are defined below. Unknown ones, such as `{{.Names}}` in a Go
 //! template, are left unchanged.
-//!
-//! A *story* is a script of activity on a simulated machine, from which host logs are generated.
-//! An account's `number` is its UID or RID, `logon` identifies its session, and `login` is the UID
-//! that opened the session.
 
 use super::linux;
 use super::runner::{Account, IntegrityLevel, StoryRunner, hash};

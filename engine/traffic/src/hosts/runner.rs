@@ -1,8 +1,7 @@
 //! Executes a story on a machine, tracking the time, account and parent process of each line.
 //! `windows` and `linux` turn the lines into log records.
 //!
-//! A *story* is a script of simulated host activity, with the syntax described in `story`. A
-//! *resident* process is one that is already running when the story starts.
+//! A *resident* process is one that is already running when the story starts.
 
 use super::story::{StepKind, StoryLine};
 use super::{activity, linux, windows};

@@ -1,9 +1,8 @@
 //! Windows process events. Machines have Sysmon, process auditing or both, because most
 //! organizations are partway through a migration.
 //!
-//! A *story* is a script of simulated activity, in which a line starts a program or acts as its
-//! parent line's process. A `StoryRunner` plays it on one machine, at the simulated time `at`, and
-//! emits synthetic records. IDs and file hashes are made up, but equal in all events that use them.
+//! A `StoryRunner` plays a story on one machine, at the simulated time `at`. IDs and file hashes
+//! are made up, but equal in all events that use them.
 
 use super::placeholders::DOMAIN;
 use super::programs;

@@ -4,11 +4,10 @@
 //! described in `runner`. `staff` decides when and where each account works. These logs contain no
 //! campaigns, and share only the account names with the network and host logs.
 //!
-//! A *story* is a script of activity with a frequency. A *seat* is a position in the company, held
-//! by one account at a time. The generator plans each day's runs of the stories, executes them in
-//! time order, and holds their records back until no earlier one can appear.
-//! A *campaign* is a simulated attack. A *subject* is the account or company that a story runs for,
-//! with its hours on that day, and a story's *selectors* say which subjects it applies to.
+//! A *seat* is a position in the company, held by one account at a time. The generator plans each
+//! day's runs of the stories, executes them in time order, and holds their records back until no
+//! earlier one can appear. A *subject* is the account or company that a story runs for, with its
+//! hours on that day, and a story's *selectors* say which subjects it applies to.
 
 mod placeholders;
 mod runner;

@@ -10,8 +10,6 @@
 //! | `time`, `ms`, `us`, `epoch`, `clf` | ISO seconds, their fractions, Unix milliseconds, CLF. |
 //!
 //! Values are not escaped. An unknown placeholder is left unchanged, which a test detects.
-//!
-//! A *story* is a script of simulated activity, with templates for the log records that it causes.
 
 use super::staff::Staff;
 use crate::calendar::CivilTime;

@@ -18,9 +18,6 @@
 //!
 //! The routine `company` runs before every story, and `laptop` before those of an account. The flag
 //! `per-100` selects the company, with a frequency per 100 accounts.
-//!
-//! A *story* is a script from which synthetic records are generated. A *seat* is a position in the
-//! simulated company, which one account holds at a time.
 
 use super::ServiceRecord;
 use super::placeholders::Scope;

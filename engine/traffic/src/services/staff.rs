@@ -1,8 +1,8 @@
 //! The company's accounts: roles, turnover, working hours and whereabouts on each day.
 //!
-//! Synthetic logs are generated from *stories*, scripts that select their subjects by *flags* such
-//! as `sales` or `home`. A `day` counts from the Unix epoch. `Rng::fork` gives the same draws for
-//! the same seed and name, so no state is kept between days.
+//! Stories select their subjects by *flags* such as `sales` or `home`. A `day` counts from the Unix
+//! epoch. `Rng::fork` gives the same draws for the same seed and name, so no state is kept between
+//! days.
 
 use crate::calendar::{self, WorkSchedule};
 use crate::names;

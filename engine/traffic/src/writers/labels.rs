@@ -1,6 +1,4 @@
 //! The label table as CSV: one row per campaign, with space-separated lists.
-//!
-//! A *campaign* is one simulated attack, and its *label* the ground truth about it.
 
 use super::line::iso;
 use crate::label::Label;

@@ -4,8 +4,8 @@
 //! Each writer produces one byte stream, and the caller decides where it goes. Zeek's `files.log`
 //! and alerts are not generated.
 //!
-//! The caller calls `begin`, then `write` for every record, then `end`. A *campaign* is a simulated
-//! attack, and `labels` describes each one, indexed by the campaign ID that its records carry.
+//! The caller calls `begin`, then `write` for every record, then `end`. `labels` describes each
+//! campaign, indexed by the campaign ID that its records carry.
 
 pub mod audit;
 pub mod auth_log;

@@ -7,11 +7,9 @@
 //! Encoding and calibration live elsewhere.
 //!
 //! *Volumes* are the numeric columns that the schema marks as such, for example bytes and packets.
-//! A *surprisal* is −ln of a value's frequency in training.
 //!
-//! A *row* holds the encoded features of one event, numbers first, and a *block* the rows of one
-//! event class. A row's *amounts* are its values in the columns that the mixture models. A
-//! component's *responsibility* for a row is the probability that it produced the row.
+//! A row's *amounts* are its values in the columns that the mixture models. A component's
+//! *responsibility* for a row is the probability that it produced the row.
 
 pub mod density;
 pub mod mixture;

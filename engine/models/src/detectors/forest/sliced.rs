@@ -6,8 +6,6 @@
 //!
 //! A *tile* is up to 256 rows. Each tree has 256 *leaf slots*, and a slot's number spells the path
 //! to it, with a 1 for each right turn. The children of heap position `i` are `2i` and `2i + 1`.
-//!
-//! The trees form an isolation forest, in which a row with short paths is anomalous.
 
 use super::tree::{DEPTH, SLOTS, Tree};
 use crate::rank::RankIndex;

@@ -5,8 +5,8 @@
 //! all orderings. Shares are non-negative, independent of component order, and sum to the token's
 //! surprisal.
 //!
-//! A *token* encodes one event as a few components, such as a flow's service and state. The network
-//! predicts *classes*: class `i` stands for the token `seen[i]`.
+//! A token's components are properties such as a flow's service and state. The network's class `i`
+//! stands for the token `seen[i]`.
 
 use crate::block::Token;
 use crate::tokens::{TokenPart, values};

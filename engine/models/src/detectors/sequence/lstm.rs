@@ -5,9 +5,9 @@
 //! scoring, with the embedding-to-gate product precomputed as a table. Training is in `train` and
 //! `gradient`.
 //!
-//! A *token* summarizes one event. The network predicts *classes*, one per token seen in training
-//! and one for all others. Its inputs are *symbols*: the classes and a start marker. Matrix
-//! products work on *tiles* of four rows by one *strip* of sixteen columns, which fit in registers.
+//! The network predicts *classes*, one per token seen in training and one for all others. Its
+//! inputs are *symbols*: the classes and a start marker. Matrix products work on *tiles* of four
+//! rows by one *strip* of sixteen columns, which fit in registers.
 
 use super::math;
 

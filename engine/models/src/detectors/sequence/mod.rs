@@ -8,8 +8,8 @@
 //! `attribution` maps surprisal to columns, and `math` has the elementary functions. Tokenization,
 //! calibration and per-session aggregation live elsewhere.
 //!
-//! A *token* is a small integer that summarizes one event. The *alphabet* is the number of possible
-//! tokens, which is 0 for an event class without sequences.
+//! The *alphabet* is the number of possible tokens, which is 0 for an event class without
+//! sequences.
 //!
 //! A *segment* is a run of one entity's tokens. Its *targets* are those that training predicts, and
 //! the others are only context.

@@ -3,11 +3,6 @@
 //! A state is a pure function of a row's history, so the cache only avoids recomputation. A cached
 //! state is used only if its history is a prefix of the row's history, and the missing steps are
 //! replayed. Scores therefore never depend on the cache contents.
-//!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *token* is
-//! a small integer that summarizes an event for the sequence detector, and a *history* is the
-//! entity's preceding tokens. A row's score is its *surprisal*: −ln of the probability that the
-//! network gave its token.
 
 use super::Sequence;
 use super::lstm::{HIDDEN, LANES, LstmState};

@@ -3,11 +3,6 @@
 //!
 //! The gradient is computed in `gradient`, and the parent module builds the model from the weights.
 //!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *token* is
-//! a small integer that summarizes an event for the sequence detector, and a *history* is the
-//! entity's preceding tokens. The network predicts *classes*: one per token seen in training, and
-//! one for all others.
-//!
 //! The network is an LSTM with `HIDDEN` units. Its output layer groups the classes in SIMD blocks
 //! of `LANES`, which `blocks` counts. These are unrelated to a block of rows.
 

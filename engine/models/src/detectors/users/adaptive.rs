@@ -1,7 +1,7 @@
 //! A profile that adapts to its account, for rows that are scored one block at a time.
 //!
-//! A *token* is one action, such as a command. Its *evidence* is the natural logarithm of how much
-//! likelier other accounts are to produce it than this one.
+//! A token's *evidence* is the natural logarithm of how much likelier other accounts are to produce
+//! it than this one.
 
 use super::columns::UserColumns;
 use super::profile::Profile;

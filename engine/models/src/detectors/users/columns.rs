@@ -1,8 +1,6 @@
 //! Locates the schema columns that identify the account and those compared with its history.
 //!
-//! A *schema* lists an event class's features as numeric columns and as *categories*. Those of the
-//! group `Identity` say who logged on, where, how and when. A *habit* is a value that the account
-//! has used on several days.
+//! The categories of the group `Identity` say who logged on, where, how and when.
 
 use crate::schema::{ACCOUNT, FeatureGroup, HABITS, HOUR, RISK, Schema, WEEKDAY};
 

@@ -19,8 +19,7 @@
 //! days (`features::habits`), and those add no evidence. Commands have no timestamps and are
 //! learned block by block (`adaptive`).
 //!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. A *token* is
-//! a small integer that stands for one action, such as a command or a kind of logon.
+//! A token here stands for one action, such as a command or a kind of logon.
 
 pub mod adaptive;
 pub mod columns;

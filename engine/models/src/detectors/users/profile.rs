@@ -1,8 +1,6 @@
 //! Behaviour profiles: value counts for an account, a peer group or all accounts.
 //!
-//! A *row* holds the features of one event, and a *block* the rows of one event class. The
-//! *compared columns* are those that show who acts, such as the host and the hour. A *token* is a
-//! 16-bit number that stands for one action.
+//! The *compared columns* are those that show who acts, such as the host and the hour.
 
 use super::columns::{ColumnKind, UserColumns};
 use crate::block::Block;

@@ -1,8 +1,4 @@
 //! Training: groups rows by account, clusters accounts into peer groups, and builds their profiles.
-//!
-//! The `users` detector compares a logon with *profiles*, which summarize the past logons of its
-//! account, of the account's peer group and of all accounts. A *row* holds the features of one
-//! logon, and a *block* is a table of rows.
 
 use super::columns::UserColumns;
 use super::profile::Profile;

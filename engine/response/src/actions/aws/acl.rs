@@ -5,7 +5,6 @@
 //! action requests for the same network share them. AWS assigns each number only once, so creating
 //! the inbound rule claims it.
 //!
-//! An *action request* is one command of a playbook run, and its *key* stays the same on retries.
 //! Owner tags are EC2 tags on the ACL. `session.reconcile` reads the ACL, makes the one call that
 //! its closure returns, and repeats until that returns `None`.
 

@@ -1,6 +1,4 @@
 //! Resolves a host to an EC2 instance and checks all of its names against the safety policy.
-//!
-//! The *safety policy* lists the hosts and networks that no response may affect.
 
 use super::session::{Ec2Session, Listing, filter_params, items, text};
 use crate::actions::replay::Interrupt;

@@ -4,10 +4,7 @@
 //! The chain's rules apply to the set's only element, which expires in the kernel. The next change
 //! removes the chains and sets of expired limits.
 //!
-//! Nothing here performs I/O. The node calls `perform` or `undo` repeatedly with all `replies` so
-//! far, at first none, and executes each `Progress::Request` that it gets back. `reconcile` has a
-//! `Reconciler` read the state, change it unless `outcome` accepts it, and read it again. The last
-//! argument of `Nftables::run` says whether the command changes anything.
+//! The last argument of `Nftables::run` says whether the command changes anything.
 
 use super::Nftables;
 use super::table::{address_of, read_objects};

@@ -1,9 +1,8 @@
 //! Parses the table listing and maps traffic to set elements.
 //!
 //! The listing is the JSON output of `nft`. Several requests of playbooks can block the same
-//! traffic, so each is recorded as an *owner* under its *action key*, its stable ID. Packets are
-//! matched against one shared *lookup element*. Every change increments the *generation*, by which
-//! concurrent changes detect each other.
+//! traffic, so each is recorded as an *owner* under its action key. Packets are matched against one
+//! shared *lookup element*.
 
 use crate::action_request::ActionKey;
 use crate::actions::IoReply;

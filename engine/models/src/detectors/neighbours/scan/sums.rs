@@ -8,8 +8,8 @@
 //! eight absolute byte differences. The hot loop therefore has an AVX2 version, selected when a
 //! sample is loaded. The sums are integers, so both versions agree exactly.
 //!
-//! A quantized value is one byte, so a 64-bit *word* holds a *chunk* of eight columns. Points come
-//! in *groups* of 32, in which each point is a *lane*. SAD is the sum of absolute differences.
+//! A quantized value is one byte, so a 64-bit *word* holds one chunk. SAD is the sum of absolute
+//! differences.
 
 use super::{CHUNK_WIDTH, LANES};
 
