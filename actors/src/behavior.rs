@@ -3,9 +3,7 @@
 //! A [`Behavior`] handles one typed message at a time. Work that must not block the mailbox runs in
 //! tasks of its [`Context`], which pause while the actor is suspended and end with it.
 //!
-//! An *incarnation* is one run of an actor between restarts. An operator can *suspend* an actor,
-//! and its *gate* is the switch that then pauses its tasks. A *credit* is a sender's permit for one
-//! message in flight.
+//! An operator can *suspend* an actor, and its *gate* is the switch that then pauses its tasks.
 
 use crate::gate::Gate;
 use crate::mailbox::{Envelope, Inbox};

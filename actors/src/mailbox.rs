@@ -5,8 +5,7 @@
 //! message is handled or lost with its actor. Both remain valid when a supervisor restarts the
 //! actor. Credit accounting is in `flow_control::credits`, and load shedding is left to the sender.
 //!
-//! An *incarnation* is one run of an actor between restarts. While an operator has *suspended* an
-//! actor, its messages wait in the inbox's own buffer.
+//! While an operator has suspended an actor, its messages wait in the inbox's own buffer.
 
 mod credited;
 

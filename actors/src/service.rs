@@ -5,9 +5,6 @@
 //! panic as an exit of that actor. Each incarnation comes from a factory, and state that must
 //! survive a restart belongs in the factory's captures. A loop that owns its state can start only
 //! once and belongs under a supervisor that escalates.
-//!
-//! An *incarnation* is here one run of an actor between restarts. The *directory* lists all actors
-//! by path, with the state and metrics that operators can inspect.
 
 use crate::behavior::{Behavior, BehaviorActor};
 use crate::mailbox::{Inbox, MailboxMetrics};

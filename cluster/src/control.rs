@@ -1,10 +1,5 @@
 //! The RPC protocol of [`Lane::Control`], and its client
 //! functions.
-//!
-//! A *lane* is a connection for one class of traffic. A node's *feature level* stands for the
-//! requests and commands that its release understands.
-//!
-//! A region's *directive* is an operator's order to drain, fail over or isolate it.
 
 use crate::BoxFuture;
 use crate::coordinator::{Heartbeat, LoadReport, MovePreview, PlacementStatus, SitesView};

@@ -2,8 +2,8 @@
 //! findings and, as leader, admits new nodes.
 //!
 //! A node runs one member per tenant. They share one `Core` with Raft and the leases, and each has
-//! its own findings and services. A *lane* is a connection for one class of traffic. A node is
-//! *admitted* once the leader has accepted it, which it needs again after each start.
+//! its own findings and services. A node is *admitted* once the leader has accepted it, which it
+//! needs again after each start.
 
 mod audit;
 mod authorization;

@@ -1,8 +1,5 @@
 //! A node's view of its peers, of the sites, and of the owners of workloads.
 //!
-//! A *site* is a set of logs that one node analyzes together, and a *division* takes some of its
-//! networks. A *workload* is a unit of ownership: a site, or a group of entity shards.
-//!
 //! *Shard* here means a cluster-wide partition of the entities by hash. The trait's default methods
 //! describe a cluster without sites or tenants.
 

@@ -1,8 +1,8 @@
 //! Runs an experiment with many seeds in parallel.
 //!
-//! An *experiment* describes a simulated cluster and its faults. Each seed expands it into a *plan*
-//! for one run, and the runs together are a *campaign*. A *coverage goal* (`sometimes`) is a
-//! situation, such as a split vote, that at least one run should reach.
+//! Each seed expands the experiment into a plan for one run, and the runs together are a
+//! *campaign*. A *coverage goal* (`sometimes`) is a situation, such as a split vote, that at least
+//! one run should reach.
 
 use crate::experiment::{Experiment, Limit, SeedRange};
 use crate::invariants::{CheckResult, SOMETIMES, is_observable};

@@ -1,9 +1,8 @@
 //! Tracks committed control log entries, so that each change is recorded in the journal once, by
 //! the first node to apply it.
 //!
-//! The *journal* is the history of a simulated run, against which invariants are checked. A *hash
-//! chain* covers an entry and all earlier ones, so equal values mean equal logs. Simulated clients
-//! use flags such as `key-7` as registers, and write a different number each time.
+//! A *hash chain* covers an entry and all earlier ones, so equal values mean equal logs. Simulated
+//! clients use flags such as `key-7` as registers, and write a different number each time.
 
 use crate::journal::JournalEvent;
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, ControlLog};

@@ -3,12 +3,9 @@
 //! Each node starts through [`bootstrap::start`], from a configuration file and a data
 //! directory, with mutual TLS, its API and all of its actors. Only the platform is replaced.
 //!
-//! A *plan* describes one simulated run. The *harness* is this code, which injects the plan's
-//! faults and writes what it observes to a *journal* for the invariants to check. At *healing*, the
-//! faults end on a *core* of nodes, which must then recover in the *liveness phase*. A node *acts*
-//! for a workload while it holds a valid lease. `Sometimes` records that a run has reached a
-//! situation worth testing. X1 labels a crash or hang, and X3 state that is unreadable or handled
-//! unsafely.
+//! The harness injects the plan's faults and writes what it observes to the journal. A node *acts*
+//! for a workload while it holds a valid lease. X1 labels a crash or hang, and X3 state that is
+//! unreadable or handled unsafely.
 
 mod actors;
 mod actuators;

@@ -3,8 +3,8 @@
 //!
 //! To add one, create a file in `invariants/` and list it in [`CATALOGUE`].
 //!
-//! A run has a safety phase, in which faults occur, and then a liveness phase, which starts when
-//! they are healed. A bound is the time within which the cluster must recover.
+//! A *bound* is the time within which the cluster must recover, usually counted from healing. A
+//! *settled* node has been up and connected for that long at the end of the run.
 
 mod actions_at_most_once;
 mod actor_recovery;

@@ -1,7 +1,8 @@
 //! The history of a run as observed by the harness.
 //!
 //! Invariants read only this journal, never the product's reports about itself. The entry format is
-//! the same in every world, and identifies nodes and clients by index.
+//! the same in every world, and identifies nodes and clients by index. An entry's `subject` is the
+//! node or client that it is about, if any.
 
 mod playbook;
 mod probe;

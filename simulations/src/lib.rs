@@ -3,7 +3,9 @@
 //! An [`experiment`] describes a topology, workloads and faults. A seed expands it into a [`plan`],
 //! which runs in one of three worlds: the virtual [`world`], [`in_process`], or real processes.
 //! Every world writes the same [`journal`], and the [`invariants`] check it afterwards. Failing
-//! plans can be minimized with [`shrink`] and rendered with [`report`].
+//! plans can be minimized with [`shrink`] and rendered with [`report`]. A *workload* here is
+//! usually a group of simulated clients of one kind, and the *harness* is the code that carries out
+//! a plan.
 //!
 //! The code under test lives in the other crates; this one only drives and observes it. Start
 //! reading at [`experiment`] and [`run`].

@@ -1,10 +1,8 @@
 //! Seed-derived client operations shared by all worlds, and the operator's procedure for removing a
 //! node that lost its disk.
 //!
-//! A *world* is one way to run a simulated cluster, and a *plan* describes one run. `Plan::draw`
-//! hashes the seed with its arguments, so a choice can be derived again at any time. Different bits
-//! of one such number (`drawn`) decide independent choices. A model bundle goes from registered
-//! through shadow and canary (one region) to active.
+//! `Plan::draw` hashes the seed with its arguments, so a choice can be derived again at any time.
+//! Different bits of one such number (`drawn`) decide independent choices.
 
 use crate::committed::KEY_PREFIX;
 use crate::experiment::WorldKind;

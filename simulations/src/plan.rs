@@ -5,8 +5,8 @@
 //! Removing a fault from a plan therefore leaves the rest of the run unchanged, which makes
 //! shrinking and fault-free control runs possible.
 //!
-//! Faults occur in the *safety phase*. In the *liveness phase* that follows, the cluster must
-//! recover.
+//! Faults occur in the *safety phase*. At *healing*, they end on a *core* of nodes, which includes
+//! a quorum. In the *liveness phase* that follows, the core must recover.
 
 mod expand;
 mod export;

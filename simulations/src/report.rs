@@ -1,7 +1,4 @@
 //! Run reports: replayable JSON and an HTML page.
-//!
-//! A *run* is one simulation of a cluster under faults. Its *plan* is its input, and its *journal*
-//! the events that were observed.
 
 pub mod html;
 mod timeline;

@@ -1,10 +1,6 @@
 //! Runs one plan and evaluates the result.
 //!
-//! An *experiment* file and a seed yield a *plan*, which a *world* (a kind of simulation) carries
-//! out. The world returns a *journal* of events, against which the invariants are checked. A
-//! *steady-state probe* is a limit on a metric that shows that the cluster was healthy, and a
-//! *coverage goal* is a situation worth testing. A *workload* here is a group of simulated clients
-//! of one kind.
+//! A *steady-state probe* is a limit on a metric that shows that the cluster was healthy.
 
 mod measures;
 mod service_levels;

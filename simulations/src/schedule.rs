@@ -1,11 +1,9 @@
 //! Fault scheduling, shared by all worlds. The schedule decides when faults start and end, and a
 //! [`FaultInjector`] applies them.
 //!
-//! A *world* is one way to run a simulated cluster. A fault is identified by its index in the run's
-//! *plan*. It starts at a fixed time, after another fault, or on a *trigger* such as an election,
-//! whose node is then its *subject*. At *healing*, the faults end on a *core* of nodes, which must
-//! then recover in the *liveness phase*. A *zombie* is a removed node that returns with its old
-//! disk.
+//! A fault is identified by its index in the plan. It starts at a fixed time, after another fault,
+//! or on a *trigger* such as an election, whose node is then its *subject*. A *zombie* is a removed
+//! node that returns with its old disk.
 
 use crate::experiment::{Target, Trigger};
 use crate::journal::JournalEvent;

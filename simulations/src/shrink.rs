@@ -4,9 +4,6 @@
 //! input", TSE 2002) to faults, workloads and operations, and then shortens durations. This works
 //! because a run has no shared random number stream: removing one part of a plan leaves the rest
 //! unchanged.
-//!
-//! A *plan* describes one simulated run. A *workload* here is a group of simulated clients of one
-//! kind.
 
 use crate::experiment::{Experiment, ReportConfig};
 use crate::invariants;

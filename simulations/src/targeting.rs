@@ -1,7 +1,6 @@
 //! Resolves a fault's target to nodes and links when the fault starts.
 //!
-//! A fault is identified by its index in the run's *plan*, from which its random choices derive. At
-//! *healing*, the faults end on a *core* of nodes, which must then recover in the *liveness phase*.
+//! A fault is identified by its index in the plan, from which its random choices derive.
 
 use crate::experiment::{Direction, HealthyCore, PartitionShape, Role, Target};
 use crate::plan::{LinkScope, Plan};

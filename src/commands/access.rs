@@ -1,7 +1,6 @@
 //! `watchfire access`: manages the users, sign-in links and API keys of a cluster.
 //!
 //! The control log stores sign-in links, API keys and sessions alike, as tokens of different kinds.
-//! A region scope limits the regions in which a user or a token may make changes.
 
 use crate::backend::SERVER_CLUSTER;
 use crate::options::TimeUnit;

@@ -1,7 +1,4 @@
 //! `watchfire cluster`: shows a cluster's health and manages its members and flags.
-//!
-//! A flag is a named value in the control log. A feature level numbers the set of cluster features
-//! that a node supports, and differs between nodes during a rolling upgrade.
 
 use crate::exit;
 use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json, yes_no};

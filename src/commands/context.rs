@@ -1,7 +1,7 @@
 //! `watchfire context`: manages the tables that add locations and asset details to events.
 //!
-//! A cluster replicates each table as a file, called a document. `BackendArgs::read` and `edit`
-//! pass their callback a state directory: the local one, or a temporary copy of those documents.
+//! A cluster replicates each table as a document. `BackendArgs::read` and `edit` pass their
+//! callback a state directory: the local one, or a temporary copy of those documents.
 
 use crate::backend::BackendArgs;
 use crate::prompt::{OutputArgs, emit};

@@ -2,9 +2,8 @@
 //! findings.
 //!
 //! A grid divides time into equal steps. A forecast starts at an origin and covers a horizon, a
-//! number of steps. A `SeriesWindow` is the history of one series up to one origin, whereas a
-//! critical window is a period in which a forecast may exceed its threshold. A backtest forecasts
-//! from past origins and compares the results with the real values.
+//! number of steps. A `SeriesWindow` is the history of one series up to one origin. A backtest
+//! forecasts from past origins and compares the results with the real values.
 
 mod findings;
 mod output;

@@ -1,7 +1,7 @@
 //! `watchfire indicators`: manages lists of malicious addresses, domains, URLs and files.
 //!
 //! `BackendArgs::read` and `edit` pass their callback a state directory: the local one, or a
-//! temporary copy of the cluster's lists. A backtest searches the archive for past matches.
+//! temporary copy of the cluster's lists.
 
 use super::search::output::format_backtest;
 use super::search::{DEFAULT_TIMEOUT_SECS, with_spinner};

@@ -1,7 +1,4 @@
 //! `watchfire node`: runs one node of a cluster until it is stopped.
-//!
-//! Documents are the files of rules, parsers, indicators and context tables that the cluster
-//! replicates to every node. The vault holds the keys that encrypt the node's files.
 
 use crate::commands::rules::RuleStore;
 use anyhow::{Result, anyhow};

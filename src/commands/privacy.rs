@@ -1,10 +1,7 @@
 //! `watchfire privacy`: personal data in a cluster.
 //!
-//! A subject is a name whose data is exported, erased or held. The provider is the default tenant,
-//! which operates the cluster for the others.
-//!
-//! An erasure is an order in the control log, given at the time `at`, to delete a subject's data up
-//! to the time `until`. Each node carries it out on its own. A legal hold forbids the erasure.
+//! An erasure is recorded in the control log at the time `at`, and deletes a subject's data up to
+//! the time `until`. Each node carries it out on its own. A legal hold forbids the erasure.
 
 mod export;
 

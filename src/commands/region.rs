@@ -1,7 +1,6 @@
 //! `watchfire region`: shows region health, and drains, isolates or fails over regions.
 //!
-//! An order is an operator's directive for a region. A workload is unserved while it has no active
-//! owner, and unplaced if no node can take it.
+//! A workload is unserved while it has no active owner, and unplaced if no node can take it.
 
 use crate::exit;
 use crate::options::IncompleteArgs;

@@ -1,8 +1,8 @@
 //! `watchfire simulate`: chaos experiments, reproducible by seed.
 //!
-//! An experiment describes a cluster and the faults to inject. Each seed turns it into one plan,
-//! whose run is checked against invariants. A world is the environment of a run: a model of the
-//! cluster (virtual), simulated nodes in this process, or real processes.
+//! Each seed turns an experiment into one plan, whose run is checked against invariants. The world
+//! of a run is a model of the cluster (virtual), simulated nodes in this process, or real
+//! processes.
 
 mod background;
 mod multi_seed;

@@ -1,7 +1,4 @@
 //! Builds the rows of each console page.
-//!
-//! An approval is a playbook's action that waits for a person. A node is serving while it applies
-//! the control log, and durable while it is in contact with a quorum.
 
 use super::snapshot::{Approval, BundleSummary, NodeSummary, RegionSummary, Snapshot};
 use crate::commands::actors::{HEADER, columns, indented_name};

@@ -1,7 +1,6 @@
 //! Carries out an analyst's changes of incidents, and undoes them.
 //!
-//! A label marks a finding as a true or false positive. An exception suppresses later findings like
-//! it. In an `Update`, `None` leaves a field unchanged, and `Some(None)` clears it.
+//! In an `Update`, `None` leaves a field unchanged, and `Some(None)` clears it.
 
 use crate::commands::findings::check_assignee;
 use crate::commands::incidents::author;

@@ -1,8 +1,7 @@
 //! The detector actor, which runs one detector of one shard on a dedicated, abandonable thread.
 //!
-//! The *ensemble* is the shard's actor that collects the scores of all detectors. A stuck thread
-//! cannot be killed, so the ensemble has it *abandoned*: it is left running, and a new one takes
-//! over.
+//! A stuck thread cannot be killed, so the shard's ensemble actor abandons it: it is left running,
+//! and a new one takes over.
 
 use super::messages::{DetectorMessage, EnsembleMessage};
 use crate::mailbox::{Envelope, Inbox};

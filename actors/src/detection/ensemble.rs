@@ -4,7 +4,7 @@
 //! A *part* is this shard's share of a batch, and its *ticket* is the batch's sequence number.
 //!
 //! `Gather` is the state machine that tracks which detectors (*voters*) still owe a score. It has
-//! the thread of a late one *abandoned* and replaced, and stops calling one that keeps failing.
+//! the thread of a late one abandoned and replaced, and stops calling one that keeps failing.
 
 use super::findings::FindingsMessage;
 use super::messages::{DecidedPart, DetectorMessage, EnsembleMessage, FeaturizedPart};

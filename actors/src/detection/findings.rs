@@ -1,12 +1,11 @@
 //! The findings actor of a node, which processes every verdict in batch order.
 //!
 //! A batch is *settled* once all shards have delivered their verdicts for it and for all earlier
-//! batches. A *record* is one atomic commit of the results since the previous one. The *windows*
-//! hold the recent activity of each host and account.
+//! batches. A *record* is one atomic commit of the results since the previous one.
 //!
-//! The *dispatcher* numbers the batches and splits them among the shards, and needs a *credit* for
-//! each part in flight. It also sends *barriers*: the sources' read positions at a batch boundary.
-//! A record is written at each barrier, so that a restart resumes exactly after the stored results.
+//! The dispatcher numbers the batches and splits them among the shards, and needs a credit for each
+//! part in flight. A record is written at each of its barriers, so that a restart resumes exactly
+//! after the stored results.
 
 use super::messages::{DecidedPart, DivisionMessage};
 use super::models::{ADOPTION_DELAY, Learner, train};

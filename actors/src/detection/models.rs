@@ -2,9 +2,8 @@
 //!
 //! A new bundle is adopted at a batch boundary that is fixed when its training starts. For a source
 //! that can wait, the same input therefore yields the same verdicts however long training takes. A
-//! source that cannot wait adopts the bundle as soon as it is ready. A batch is *settled* once all
-//! its verdicts have been processed.
-//! A source *can wait* if pausing it loses nothing, as with a file.
+//! source that cannot wait adopts the bundle as soon as it is ready. A source *can wait* if pausing
+//! it loses nothing, as with a file.
 //!
 //! The bundle in use has two layers. The *base* is the one that the cluster has assigned, or else
 //! the locally trained one. Analysts' labels adjust the base, which yields the *labeled* bundle.

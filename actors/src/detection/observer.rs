@@ -1,7 +1,6 @@
 //! Hooks for observing verdicts without affecting their processing.
 //!
-//! A *part* is one shard's rows of a batch. The *digest* lists unusual events of devices that the
-//! models were not trained on.
+//! The *digest* lists unusual events of devices that the models were not trained on.
 
 use detection::processor::MatchSelection;
 use detection::tally::NewDeviceDigest;

@@ -1,8 +1,8 @@
 //! Entity-window detection: a stage of the findings actor, and the three actors that vote for it.
 //!
-//! A *window* is the recent activity of one host or account, and a *candidate* is a window that the
-//! voters must score. The stage sees every event in batch order, so its results do not depend on
-//! the shard count. Few batches yield candidates, and only those wait for the voters.
+//! A *candidate* is a window that the voters must score. The stage sees every event in batch order,
+//! so its results do not depend on the shard count. Few batches yield candidates, and only those
+//! wait for the voters.
 //!
 //! The *monitor* holds the windows and baselines, picks the candidates and judges their scores.
 //! This module only connects it to the voters, the models and the findings.

@@ -5,8 +5,8 @@
 //! it has locally. Any node can therefore serve forecasts, even during a partition, and no failover
 //! is needed.
 //!
-//! A *subject* is one series of hourly counts, and an *outlook* is its forecast.
-//! A *baseline* here is a naive method, which replaces the model while it is more accurate.
+//! A *subject* is one series of hourly counts. A *baseline* here is a naive method, which replaces
+//! the model while it is more accurate.
 
 use crate::mailbox::{Envelope, Inbox};
 use crate::observe::Observed;

@@ -1,8 +1,7 @@
 //! Child specifications: a name, a restart rule and a factory.
 //!
 //! A supervisor calls the factory for every start of the child, each of which is an *incarnation*.
-//! A *permanent* child is restarted after any exit. The *directory* lists the actors by path, so
-//! that operators can inspect and suspend them.
+//! A *permanent* child is restarted after any exit.
 
 use super::{ActorContext, Supervisor, SupervisorArgs};
 use crate::mailbox::{Envelope, Inbox};

@@ -1,9 +1,7 @@
 //! The state of a supervisor: its children, its state machine, and the execution of the machine's
 //! actions.
 //!
-//! The machine decides which children restart, and when. To *escalate* is to give up and fail,
-//! which leaves the decision to the next supervisor up. The *directory* is the node's list of
-//! actors by path, which operators see.
+//! The machine decides which children restart, and when.
 
 use super::{
     ActorContext, Child, ChildContext, Error, KILL_TIMEOUT, MAX_CHILDREN, START_TIMEOUT,

@@ -1,10 +1,9 @@
 //! The openraft network implementation on top of a [`RaftTransport`].
 //!
 //! [`RaftHandler`] serves the requests of peers, and `PeerClient` sends this node's. They add two
-//! things to plain Raft. During a rolling upgrade, a node rejects entries above its *feature
-//! level*, which stands for the commands that its release can apply. And a node that was restored
-//! from a backup may have forgotten its votes and entries, so its *participation* is limited until
-//! it has caught up.
+//! things to plain Raft. During a rolling upgrade, a node rejects entries above its feature level.
+//! And a node that was restored from a backup may have forgotten its votes and entries, so its
+//! participation is limited until it has caught up.
 
 use super::limits::{SNAPSHOT_CHUNK_ATTEMPTS, SNAPSHOT_CHUNK_BYTES};
 use super::messages::{

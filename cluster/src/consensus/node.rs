@@ -1,8 +1,7 @@
 //! The local Raft node.
 //!
-//! A *checkpoint* stores the applied state locally, so that a restart replays less. A *snapshot* is
-//! the copy that Raft sends to lagging followers. A node that was restored from a backup may have
-//! forgotten votes and entries, so its *participation* rises in stages until it has caught up.
+//! A node that was restored from a backup may have forgotten votes and entries, so its
+//! participation rises in stages until it has caught up.
 
 use super::election;
 use super::error::Error;

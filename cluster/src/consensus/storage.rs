@@ -8,7 +8,8 @@
 //! power loss could destroy both.
 //!
 //! There are two databases because redb allows only one writer per database. The journal needs one
-//! fsync and one small write per append, where the database needs two fsyncs and eight pages.
+//! fsync and one small write per append, where the database needs two fsyncs and eight pages. It
+//! alternates between two *areas*, and numbers each use of one as a *generation*.
 
 mod durable;
 mod flusher;

@@ -1,9 +1,7 @@
 //! Workload ownership and leases, for code that routes events or performs effects.
 //!
 //! The control log assigns a workload to a node, which may act only while the leader keeps
-//! acknowledging its lease *renewals*. An *effect* is an action such as a response or a
-//! notification. *Shard* here means a cluster-wide partition of the entities, several of which form
-//! a workload.
+//! acknowledging its lease renewals.
 
 use super::checkpoints::CheckpointTimes;
 use super::clock::Clock;

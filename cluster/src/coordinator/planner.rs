@@ -3,8 +3,8 @@
 //! change.
 //!
 //! The *layout* is the set of workloads with their home and failover regions. *Shared* workloads
-//! are those that belong to no site. A *directive* is an operator's order to drain, fail over or
-//! isolate a region. *Demand* is a workload's load, in the unit of the nodes' capacity.
+//! are those that belong to no site. *Demand* is a workload's load, in the unit of the nodes'
+//! capacity.
 
 use super::limits::{BALANCE_INTERVAL, FAILBACK_DELAY, QUIET_PERIOD};
 use super::status::MovePreview;

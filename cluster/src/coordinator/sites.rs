@@ -1,8 +1,7 @@
 //! The coordinator's view of sites: their status, and whether this node is detached.
 //!
-//! Each node has a *coordinator*, which tracks its peers' liveness and load. The load reports and
-//! round-trip times recorded here decide where sites are placed. Nodes are identified by a `u64`,
-//! and sites by the `u32` number of their workload.
+//! The load reports and round-trip times recorded here decide where sites are placed. Nodes are
+//! identified by a `u64`, and sites by the `u32` number of their workload.
 
 use super::limits::REJECTION_MEMORY;
 use super::{Coordinator, LoadReport, MeasuredLoad, Ownership};

@@ -1,8 +1,6 @@
 //! One node's placement status, for operators.
 //!
-//! *Placement* is the assignment of workloads to nodes. A *directive* is an operator's order to
-//! drain, fail over or isolate a region. A *subject* here is a node or region that can fail, and
-//! *phi* is the failure detector's suspicion of a peer, which rises with its silence.
+//! *Phi* is the failure detector's suspicion of a peer, which rises with its silence.
 
 use super::{CheckpointAges, Coordinator, Ownership};
 use coordination::balancer::BalanceScore;

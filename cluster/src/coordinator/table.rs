@@ -1,8 +1,6 @@
 //! The shard routing table, derived from the control log.
 //!
-//! *Shard* here means a cluster-wide partition of the entities by hash, several of which form a
-//! workload. The table is read under a lock, so the caller asks `is_current` before it locks for an
-//! update.
+//! The table is read under a lock, so the caller asks `is_current` before it locks for an update.
 
 use coordination::control_log::{ControlLog, Node};
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,8 +4,8 @@
 //! contains. An unknown id may belong to a recently admitted node. Such a peer may only join and
 //! use Raft, through which this node will learn of it.
 //!
-//! A *lane* is a connection for one kind of traffic, such as Raft or control requests. *Barring*
-//! denies a name until it is lifted, whereas *revoking* rejects the certificates issued so far.
+//! *Barring* denies a name until it is lifted, whereas *revoking* rejects the certificates issued
+//! so far.
 
 use super::Inner;
 use crate::control::ControlRequest;

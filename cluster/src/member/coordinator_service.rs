@@ -1,8 +1,5 @@
 //! The member's side of the region coordinator: it turns requests from peers and operators into
 //! messages, and lets observers read the coordinator's status.
-//!
-//! The *coordinator* is the actor that detects failures, renews this node's leases and, on the
-//! leader, grants leases and moves workloads. To *drain* a node is to move all workloads off it.
 
 mod actor;
 mod leader;

@@ -1,7 +1,7 @@
 //! The replication service: connects finding replication to the membership and the control log.
 //!
-//! Findings spread by gossip, without Raft. Only the *floor*, the time before which closed findings
-//! are removed, is agreed in the control log.
+//! Findings spread by gossip, without Raft. Only the floor of their garbage collection is agreed in
+//! the control log.
 
 use super::{Inner, LocalNode};
 use crate::control::{self, ControlRequest, ControlResponse};

@@ -1,12 +1,7 @@
 //! Request dispatch and the control lane's handlers, including the leader's membership operations.
 //!
-//! A *lane* is a connection for one class of traffic. A new node first reserves an id and then asks
-//! to join, which it repeats after each start with a higher *incarnation*. Its *feature level*, the
-//! commands that its release understands, must reach the cluster's. To *bar* a name is to put it on
-//! the deny list.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
+//! A new node first reserves an id and then asks to join, which it repeats after each start with a
+//! higher incarnation. Its feature level must reach the cluster's.
 
 use super::authorization::{PeerKind, classify, is_join_request};
 use super::{COMMIT_TIMEOUT, Inner, LocalNode, RETRY_DELAY, permissions, tenant};

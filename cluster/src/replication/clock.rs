@@ -1,4 +1,4 @@
-//! The time and the *stamps* by which a replica orders triage changes.
+//! The time and the stamps by which a replica orders triage changes.
 //!
 //! Peers reject stamps from the future, and the hybrid clock that issues them never goes back. One
 //! stamp from a fast wall clock would therefore hold up all later changes too, so the wall clock is

@@ -1,11 +1,11 @@
 //! `threats.redb`: the records by id, the tombstones, and the peers' acknowledgments. Every commit
 //! is durable before it is acknowledged.
 //!
-//! Values are *sealed*: encoded with a checksum that also covers their key. A record's *sequence
-//! number* is the position of its last change on this node, which peers acknowledge.
+//! Each value has a checksum that also covers its key. A record's *sequence number* is the position
+//! of its last change on this node, which peers acknowledge.
 //!
-//! A *tombstone* remains of a closed finding that garbage collection has removed. It holds the time
-//! of the closing (a *stamp*), so that a stale copy from a peer cannot reopen the finding.
+//! A *tombstone* remains of a closed finding that garbage collection has removed. It holds the
+//! stamp of the closing, so that a stale copy from a peer cannot reopen the finding.
 
 use super::limits::CACHE_BYTES;
 use coordination::clock::Stamp;

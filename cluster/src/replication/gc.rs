@@ -1,6 +1,6 @@
-//! Drives garbage collection: applies committed floors and, on the leader, chooses the next one.
-//! A *floor* is the time up to which closed findings are removed. One that some member may lack is
-//! *lifted* above the floor instead. See [`coordination::findings::gc`] for the safety argument.
+//! Drives garbage collection: applies committed floors and, on the leader, chooses the next one. A
+//! closed finding that some member may lack is *lifted* above the floor instead of removed. See
+//! [`coordination::findings::gc`] for the safety argument.
 
 use super::Replication;
 use super::limits::{MAX_GC_INTERVAL, MIN_GC_INTERVAL};

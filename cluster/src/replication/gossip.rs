@@ -3,7 +3,7 @@
 //!
 //! A push is sent once, and each peer has a few *slots* for unacknowledged ones. *Anti-entropy*
 //! repairs what was lost or skipped, by comparing digests with one peer in rounds. Every request
-//! carries the sender's *floor*, the time before which it has removed closed findings.
+//! carries the sender's floor.
 
 use super::limits::{
     MAX_PUSH_BYTES, MAX_PUSH_RECORDS, MAX_PUSHES_PER_TICK, PUSH_INTERVAL, REPAIR_BYTES_PER_SEC,

@@ -1,4 +1,4 @@
-//! The request handlers of the gossip lane, the connection on which nodes replicate findings.
+//! The request handlers of the gossip lane.
 //!
 //! A `Push` delivers changed records. A `Sync` is one step of anti-entropy, in which two nodes
 //! compare digests to find the records that either has missed.

@@ -1,7 +1,4 @@
 //! The peers of a replica.
-//!
-//! Each node has a *replica* of all findings, which it exchanges with the other members by gossip.
-//! The *floor* is the agreed time before which closed findings are removed.
 
 use super::status::PeerStatus;
 use coordination::findings::gc::GcFloor;

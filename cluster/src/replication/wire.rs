@@ -1,7 +1,4 @@
 //! The messages of [`Lane::Gossip`](crate::transport::Lane::Gossip).
-//!
-//! Nodes *push* changed findings to their peers, and repair missed pushes by *anti-entropy*, a
-//! comparison of digests. The *floor* is the time up to which closed findings have been deleted.
 
 use coordination::anti_entropy::SyncMessage;
 use coordination::findings::ReplicatedFinding;

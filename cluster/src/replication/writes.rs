@@ -1,7 +1,4 @@
 //! Local writes: findings from this node's detection, and triage updates.
-//!
-//! A *push* sends records to a peer. The *floor* is the time before which closed findings are
-//! removed, and a *stamp* is the logical time that orders triage changes.
 
 use super::limits::{MAX_PUSH_BYTES, MAX_PUSH_RECORDS};
 use super::wire::{self, GossipRequest};

@@ -1,8 +1,8 @@
 //! The client side of the transport. Connections are opened on demand and reopened after failures.
 //!
-//! A *lane* is a class of traffic, such as Raft or events, with its own connection so that it
-//! cannot delay the others. A *link* is the queue and the task for one address and lane. Its
-//! requests share the connection, and responses are matched to them by number.
+//! Each lane has its own connection, so that it cannot delay the others. A *link* is the queue and
+//! the task for one address and lane. Its requests share the connection, and responses are matched
+//! to them by number.
 
 use super::error::Error;
 use super::frame::{self, Frame, RESPONSE_BIT};

@@ -1,7 +1,7 @@
 //! The hello exchange: the first frame that each side sends after the TLS handshake.
 //!
-//! The certificate says who the peer is. The hello adds its node id, the connection's class of
-//! traffic (*lane*) and its tenant. The first byte of the frame tells its three formats apart.
+//! The certificate identifies the peer. The hello adds its node id, the connection's lane and its
+//! tenant. The first byte of the frame tells its three formats apart.
 
 use super::error::Error;
 use super::frame;

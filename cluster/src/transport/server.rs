@@ -1,8 +1,8 @@
 //! The server side of the transport.
 //!
-//! A connection starts with mutual TLS and a *hello*, in which the peer states its node id, its
-//! tenant and the class of traffic (*lane*). Until then it is *half-open*. The oldest half-open
-//! connections are evicted, so that strangers cannot lock members out by holding connections.
+//! A connection starts with mutual TLS and a hello, in which the peer states its node id, its
+//! tenant and the lane. Until then it is *half-open*. The oldest half-open connections are evicted,
+//! so that strangers cannot lock members out by holding connections.
 
 use super::client::{Transport, TransportState};
 use super::error::Error;

@@ -6,9 +6,8 @@
 //! Reads accept plain and sealed files. All changes must go through this module, so that [`reseal`]
 //! can migrate files while they are in use.
 //!
-//! A *vault* holds the keys and the encryption policy of a directory tree. A sealed file is a
-//! header with its own wrapped key, followed by encrypted records. It is either written *whole* or
-//! is a *log*, which grows. A `Mutant` is a deliberate bug that only simulations enable.
+//! A sealed file is a header with its own wrapped key, followed by encrypted records. It is either
+//! written *whole* or is a *log*, which grows.
 //!
 //! Changes run inside `Vault::writing`, during which the policy stays as it is.
 

@@ -1,8 +1,7 @@
 //! The files of a followed log, and positions in them that survive rotation.
 //!
-//! A *segment* here is one file of a log, which rotation renames, copies or compresses. A
-//! checkpoint therefore holds *fingerprints* (lengths and hashes) of its content as well as its
-//! inode.
+//! Rotation renames, copies or compresses each such file, or segment. A checkpoint therefore holds
+//! *fingerprints* (lengths and hashes) of its content as well as its inode.
 
 use super::fingerprint::Fingerprint;
 use super::rotation::{FileId, HEAD_BYTES, LogFile, TAIL_BYTES, find_by_id, modified};

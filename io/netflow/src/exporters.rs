@@ -1,10 +1,8 @@
 //! The templates, sampling rates and boot times that each exporter has announced.
 //!
-//! An *exporter* is a router or firewall that sends flow records. In NetFlow v9 and IPFIX, a
-//! message consists of *sets*, which hold either records or the *templates* that define their
-//! layout. *Options* records describe the exporter itself, such as the rate of a *sampler*, which
-//! picks one in so many packets. An *observation domain* is a part of an exporter, such as a line
-//! card, with templates of its own.
+//! An *exporter* is a router or firewall that sends flow records. *Options* records describe the
+//! exporter itself, such as the rate of a *sampler*, which picks one in so many packets. An
+//! *observation domain* is a part of an exporter, such as a line card, with templates of its own.
 
 use crate::connections::Connections;
 use crate::flow::FlowRecord;

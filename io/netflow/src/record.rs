@@ -1,7 +1,7 @@
 //! Reads flows and sampling rates from the fields of a record.
 //!
-//! A NetFlow or IPFIX record is a list of numbered fields. Each *exporter* (a router or firewall)
-//! chooses which to send, so most values have several possible sources, which are tried in turn.
+//! A NetFlow or IPFIX record is a list of numbered fields. Each exporter chooses which to send, so
+//! most values have several possible sources, which are tried in turn.
 
 use crate::fields::Field;
 use crate::flow::{FlowRecord, ICMP, ICMPV6, Traffic};

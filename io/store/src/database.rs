@@ -1,7 +1,6 @@
 //! A redb file with a versioned schema, used by [`Store`](crate::Store) and by other crates.
 //!
-//! The *vault* manages encryption at rest. It can order a *rewrite*, which replaces the file with a
-//! copy under the current key.
+//! The vault can order a *rewrite*, which replaces the file with a copy under the current key.
 
 use crate::file::{self, FileLock};
 use crate::limits::CACHE_BYTES_SIMULATED;

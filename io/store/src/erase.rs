@@ -1,11 +1,8 @@
 //! Applies erasures to commits and to the stored records.
 //!
-//! An *erasure* is an order to delete a subject's personal data, and *covers* the records that it
-//! applies to. A *legal hold* is an order to keep data, and takes precedence.
+//! An erasure *covers* the records that it applies to. A legal hold takes precedence.
 //!
-//! An *example* is an event kept as a finding's evidence, a *match* is an event in its timeline,
-//! and a *label* is an analyst's classification with the examples to train on. A *profile* is what
-//! detection has learned about an entity.
+//! A *profile* is what detection has learned about an entity.
 
 use crate::tables::{entities, examples, filings, findings, labels, matches};
 use crate::{Commit, EntityState, EntityStateId, Result, StoreView, commit};

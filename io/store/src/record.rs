@@ -1,4 +1,5 @@
-//! The record format: a version byte, the value, and a CRC-32 over the key and both.
+//! The record format: a version byte, the value, and a CRC-32 over the key and both. To *seal* a
+//! value is to encode it so, and to *open* a record is to verify and decode it.
 //!
 //! redb verifies page checksums on open but not on reads, so a bit flip at runtime would otherwise
 //! go undetected. Including the key also detects a value stored under the wrong key. The checksum

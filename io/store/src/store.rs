@@ -1,7 +1,4 @@
 //! The node's store, with its write operations and snapshots.
-//!
-//! A *blob* is a byte string stored under its hash. An *erasure* is an order to delete a person's
-//! data. The *vault* manages encryption at rest.
 
 use crate::database::Database;
 use crate::limits::CACHE_BYTES;

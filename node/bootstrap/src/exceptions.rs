@@ -1,6 +1,4 @@
 //! Supplies a node's detection with the cluster's committed exceptions.
-//!
-//! An *exception* is an analyst's rule that suppresses verdicts on known benign activity.
 
 use actors::detection::provider::ValueProvider;
 use cluster::member::ControlLogReader;

@@ -1,6 +1,4 @@
 //! A node's first start: it bootstraps a cluster or obtains an ID from an existing one.
-//!
-//! A *seed* is the address of another node in the configuration.
 
 use super::Error;
 use cluster::control::{self, ControlRequest, ControlResponse, call};

@@ -3,9 +3,8 @@
 //! Services add themselves to `running.registry` to receive requests, and to `running.monitor` to
 //! report metrics and warnings.
 //!
-//! The *data path* routes and analyzes events, and also runs the supervision tree. The *rollout*
-//! distributes model bundles and *documents*, the cluster's shared files. The tree's `edge` branch
-//! holds the inputs, the API and the outputs, and is unrelated to edge nodes.
+//! The tree's `edge` branch holds the inputs, the API and the outputs, and is unrelated to edge
+//! nodes.
 
 mod planning;
 mod protection;

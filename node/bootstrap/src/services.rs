@@ -1,8 +1,7 @@
 //! Adapts a node's cluster services to its supervision tree.
 //!
-//! A *member* is one tenant's part in the cluster protocols. Its services are plain futures. They
-//! get *observers*, hooks that run when an actor starts, so that operators see a state and a queue
-//! for them as for any other actor.
+//! The services are plain futures. They get *observers*, hooks that run when an actor starts, so
+//! that operators see a state and a queue for them as for any other actor.
 
 use super::RunningNode;
 use actors::behavior::{Behavior, Context, Handled};

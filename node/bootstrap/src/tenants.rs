@@ -1,8 +1,8 @@
 //! Runs the tenants of a node. Each is wired like the node itself, from its own member, directory
 //! and supervision tree, so none of its subsystems holds a reference to another tenant's.
 //!
-//! The *default* tenant is the one that every cluster has, and it runs the others. A *member* is
-//! one tenant's part in the cluster protocols, and a *meter* records its usage.
+//! The *default* tenant is the one that every cluster has, and it runs the others. A *meter*
+//! records a tenant's usage.
 
 use super::pipeline::{self, Prepared};
 use super::{Error, RunningNode, Subsystems, tenant_stores};

@@ -1,8 +1,8 @@
 //! Warnings and metrics for the limits of the control log that block new work when reached, and
 //! for the API keys that expire soon.
 //!
-//! A *run* is one execution of a response playbook. It is *in effect* while its actions, such as a
-//! block, have neither expired nor been undone.
+//! A playbook run is *in effect* while its actions, such as a block, have neither expired nor been
+//! undone.
 
 use super::Metrics;
 use crate::gauge;

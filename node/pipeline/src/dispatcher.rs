@@ -8,9 +8,8 @@
 //! the positions of all sources, so that positions, counts and findings are committed atomically.
 //!
 //! The *cross-shard context* of an event is computed here, because it depends on entities of
-//! several shards. A *credit* permits one message in a shard's mailbox. A source is *finite* if it
-//! ends, as a file does. Its batches wait for models in training, so that results do not depend on
-//! timing.
+//! several shards. A source is *finite* if it ends, as a file does. Its batches wait for models in
+//! training, so that results do not depend on timing.
 
 use actors::detection::findings::{Barrier, FindingsMessage};
 use actors::detection::models::ModelHost;

@@ -1,8 +1,7 @@
 //! Explains a finding's stored verdicts, using the models that produced them.
 //!
-//! An *example* is a stored verdict. Its `replay` holds the model inputs, so it can be scored
-//! again. A *dossier* is the explanation. It includes a *counterfactual*: a change of the inputs
-//! with which the event would not have been flagged.
+//! An example's `replay` lets it be scored again. Its dossier includes a *counterfactual*: a change
+//! of the inputs with which the event would not have been flagged.
 
 use crate::recorder::find_bundle;
 use actors::ports;

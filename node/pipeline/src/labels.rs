@@ -1,11 +1,9 @@
 //! Computes the effect of a label on scores and thresholds, for display when it is applied.
 //!
-//! A *label* is an analyst's classification of a finding, with some of its verdicts as *examples*.
-//! An example's `replay` holds its model inputs, so that another bundle can score it. Applying
-//! labels to a trained bundle derives a new one, which is said to have *feedback*.
+//! An example's `replay` lets another bundle score it. Applying labels to a trained bundle derives
+//! a new one, which is said to have *feedback*.
 //!
-//! A *tail* is a detector's score, expressed as its rarity among benign events. The thresholds
-//! follow from the *budget*, the accepted rate of false positives.
+//! The thresholds follow from the budget.
 
 use crate::recorder::find_bundle;
 use actors::ports;

@@ -6,9 +6,8 @@
 //! cluster nodes. Only the ledger differs: here it covers input files, and on a node the source
 //! ranges that the node analyzes.
 //!
-//! A ledger records which byte ranges of an input have been analyzed, with their counts and a hash
-//! of their verdicts. A segment is one file of a rotated log, and a receipt is the result of one
-//! batch.
+//! The ledger holds the counts of each range and a hash of its verdicts. A receipt is the result of
+//! one batch.
 //!
 //! A *detection record* is not a log record: it holds the pipeline's results since the previous
 //! one.

@@ -9,8 +9,7 @@
 //!
 //! The `_spec` functions describe the tree as data, for queries and for comparison with a running
 //! node. The `_branch` and `_child` functions build the actors, and run again on a restart. The
-//! `dealer` dispatches events to the shards, and `threats` merges verdicts into findings. A
-//! *barrier* commits all results so far together with the positions of the sources.
+//! `dealer` dispatches events to the shards, and `threats` merges verdicts into findings.
 
 use actors::detection::detector::DetectorActor;
 use actors::detection::ensemble::EnsembleActor;

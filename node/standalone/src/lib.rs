@@ -6,8 +6,7 @@
 //!
 //! A follower is a run with `follow` set. It reads growing logs, and can resume from its store.
 //!
-//! A *baseline* here is a set of known-good logs to train on. A *label* is an analyst's judgment of
-//! a finding, and the store's *ledger* lists the ranges of the inputs that have been analyzed.
+//! A *baseline* here is a set of known-good logs to train on.
 
 mod adapters;
 pub mod bench;

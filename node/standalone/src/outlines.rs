@@ -1,7 +1,6 @@
 //! Collects the steps of each finding, from which the reports tell and draw attacks.
 //!
-//! A *match* is an event that triggered a rule or a model. An *outline* summarizes the matches of
-//! one finding.
+//! An *outline* summarizes the matches of one finding.
 
 use actors::detection::observer::VerdictObserver;
 use detection::aggregation::MAX_OPEN_FINDINGS;

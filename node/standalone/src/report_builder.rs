@@ -1,8 +1,7 @@
 //! Builds the run report from the counts and findings of a run.
 //!
-//! The *tally* holds the run's statistics of verdicts. An *exception* is an analyst's rule that
-//! suppresses, or *hides*, verdicts. A single detector's score is compared with the *raw*
-//! threshold, and the combined score of the *ensemble* with the *calibrated* one.
+//! The *tally* holds the run's statistics of verdicts. A single detector's score is compared with
+//! the *raw* threshold, and the combined score of the *ensemble* with the *calibrated* one.
 
 use crate::RunRequest;
 use actors::detection::findings::RunOutcome;

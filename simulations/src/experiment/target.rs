@@ -1,7 +1,5 @@
 //! Fault targets, such as `node:eu-1`, `region:us`, `role:raft-leader`, `any:2`, `percent:50` or
 //! `actor:node/edge/selector`.
-//!
-//! A chaos experiment uses them to say where it injects a fault, such as a crash.
 
 use std::fmt;
 use std::str::FromStr;

@@ -2,8 +2,7 @@
 //! new disk.
 //!
 //! A node's identity is on its disk. After losing that, it can only rejoin as a new member, once an
-//! operator has removed the old one. The *liveness phase* is the end of a run, in which faults have
-//! stopped and the cluster must recover.
+//! operator has removed the old one.
 
 use super::{InProcessWorld, RESTART_DELAY};
 use crate::journal::JournalEvent;

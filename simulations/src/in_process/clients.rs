@@ -1,10 +1,6 @@
 //! Simulated clients. Each performs one operation at a time over the transport, like the CLI, and
 //! retries while that is safe. Its operations and their timing derive from the seed, the client
 //! index and the operation number.
-//!
-//! A *workload* here is a group of simulated clients of one kind. Faults occur in a run's *safety
-//! phase*, and have stopped in the *liveness phase* after it. The *journal* is the history of a
-//! simulated run, against which invariants are checked.
 
 use super::host::ClientHost;
 use super::observer::Observer;

@@ -1,7 +1,7 @@
 //! Measures how long after healing the nodes take to merge each other's findings.
 //!
-//! *Healing* is the moment at which a simulation's faults end. `start_convergence` then notes all
-//! findings, and `poll_convergence` is called periodically until every running node has them.
+//! At healing, `start_convergence` notes all findings, and `poll_convergence` is called
+//! periodically until every running node has them.
 
 use super::InProcessWorld;
 use super::host::Host;

@@ -1,8 +1,7 @@
 //! The edge node of the `edge` workload. Its line is down for the middle half of the safety phase,
 //! and its power fails once during that outage.
 //!
-//! A *workload* here is a kind of simulated client. The *safety phase* is the part of a run in
-//! which faults are injected, and the *line* is the edge node's connection to the cluster.
+//! The *line* is the edge node's connection to the cluster.
 
 use super::environment::edge_host;
 use super::host::Host;

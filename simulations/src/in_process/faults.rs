@@ -1,9 +1,7 @@
 //! Fault injection for the in-process world.
 //!
-//! A fault is identified by its index in the run's *plan*. The schedule decides when it starts and
-//! ends, and this module applies it to the simulated hosts and network. At *healing*, the faults
-//! end on a *core* of nodes, which must then recover in the *liveness phase*. A *zombie* is a
-//! removed node that returns with its old disk, and a *drain* moves all workloads out of a region.
+//! A fault is identified by its index in the plan. The schedule decides when it starts and ends,
+//! and this module applies it to the simulated hosts and network.
 
 use super::bad_disks::{DiskDamage, SimDiskFaults};
 use super::{InProcessWorld, ScheduledEvent};

@@ -1,7 +1,7 @@
 //! Checks of the nodes' files, as someone with their disks would see them.
 //!
-//! A simulated run injects faults, and then ends them all, which is called *healing*. The cluster
-//! has `plan.heal` to recover. Names such as V2 identify the invariants in the run's report.
+//! After healing, the cluster has `plan.heal` to recover. Names such as V2 identify the invariants
+//! in the run's report.
 
 use super::InProcessWorld;
 use super::host::Host;

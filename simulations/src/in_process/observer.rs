@@ -1,9 +1,9 @@
 //! Observes nodes for the journal, through log apply hooks and periodic polling.
 //!
-//! The *journal* is the history of a simulated run, against which invariants are checked. A
-//! *promise* is a Raft vote or log entry that a node has acknowledged. It must survive a power cut,
-//! which is checked by recovering a copy of the node's files without their unsynced writes. The
-//! file `raft.journal` is unrelated to the run's journal: it is the write-ahead log of `raft.redb`.
+//! A *promise* is a Raft vote or log entry that a node has acknowledged. It must survive a power
+//! cut, which is checked by recovering a copy of the node's files without their unsynced writes.
+//! The file `raft.journal` is unrelated to the run's journal: it is the write-ahead log of
+//! `raft.redb`.
 
 use super::actuators::Effects;
 use crate::committed::{CommittedState, hash_words};

@@ -1,7 +1,7 @@
 //! Applies a plan's timings to a node, and records its log entries and verdicts.
 //!
-//! A *plan* describes one simulated run. Its clients generate each line of their logs from the
-//! seed, so the true nature of a scored event can be derived again and recorded beside the verdict.
+//! The plan's clients generate each line of their logs from the seed, so the true nature of a
+//! scored event can be derived again and recorded beside the verdict.
 
 use super::observer::{LogObserver, Observer, RaftFiles};
 use crate::ingest::{LINE_LEN, client_of};

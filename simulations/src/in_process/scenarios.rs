@@ -1,8 +1,8 @@
 //! Workloads that use the services of a whole node as people do, and check what they get.
 //!
-//! Each is a *scenario*. It operates at a fixed rate while faults occur, for `plan.duration`. After
-//! they end (*healing*), it has `plan.heal` to reach its *outcome*, such as a complete search
-//! result.
+//! Each is a *scenario*. Its `operate` is called at a fixed rate while faults occur, for
+//! `plan.duration`. After healing, it has `plan.heal` to reach its `outcome`, such as a complete
+//! search result, which is polled until it succeeds.
 
 mod attacks;
 mod containment;

@@ -1,9 +1,7 @@
 //! Forms the cluster as in production: the first node bootstraps it, and the others request IDs and
 //! join.
 //!
-//! A *plan* describes one simulated run. Its `workloads` are groups of simulated clients, and
-//! *scenarios* are those that use a node's API as people do. Simulated time passes only in `tick`,
-//! so waiting means ticking until a condition holds.
+//! Simulated time passes only in `tick`, so waiting means ticking until a condition holds.
 
 use super::environment::{EDGE_NODE, SetupError};
 use super::{Error, InProcessWorld, ScheduledEvent, actuators, scenarios};

@@ -1,7 +1,7 @@
 //! The simulation loop: delivers segments, steps hosts, and starts and ends faults.
 //!
-//! A *segment* here is a TCP segment, and to *step* a host is to run its process up to a simulated
-//! time. An exit that no fault explains violates X1, the invariant against crashes.
+//! A *segment* here is a TCP segment. An exit that no fault explains violates X1, the invariant
+//! against crashes.
 
 use super::environment::edge_host;
 use super::{InProcessWorld, RESTART_DELAY};

@@ -1,8 +1,5 @@
 //! X2: once a healthy core exists, every kind of operation succeeds again, regardless of the other
 //! nodes' state. TigerBeetle's simulator calls this liveness mode.
-//!
-//! The *core* is the set of nodes whose faults end, which includes a quorum. The *bound* is the
-//! time that the cluster gets to recover once the faults have ended (*healing*).
 
 use super::{CheckContext, CheckResult, Invariant, one_owner};
 use crate::journal::{JournalEvent, Operation};

@@ -1,7 +1,4 @@
 //! C1, C3: connected nodes converge on the same findings soon after the links heal.
-//!
-//! The *bound* is the time that the cluster gets to recover once the faults have ended (*healing*).
-//! A *settled* node has been up and connected for that long at the end of the run.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::{JournalEntry, JournalEvent};

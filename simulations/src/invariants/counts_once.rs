@@ -2,9 +2,7 @@
 //!
 //! The journal has a `Verdict` for each scoring during the run, and ends with each node's `Counted`
 //! totals and its `FindingsDigest`. A total may neither exceed the distinct flagged events nor miss
-//! an acknowledged one. A *known-bad* event was generated to match a rule. The *bound* is the time
-//! that the cluster gets to recover once the faults have ended (*healing*). A *settled* node has
-//! been up and connected for that long at the end of the run.
+//! an acknowledged one. A *known-bad* event was generated to match a rule.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::experiment::WorldKind;

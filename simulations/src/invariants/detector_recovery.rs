@@ -1,8 +1,7 @@
 //! D2: the learned detectors resume deciding once they have recovered.
 //!
-//! A simulated run is *healed* when all of its faults have ended. Events that are dispatched at
-//! least the *bound* later must be decided by the models, and no longer by the fallback to rules.
-//! An entry's *subject* is the node that recorded it, and `Held` counts the cases checked.
+//! Events that are dispatched at least the bound after healing must be decided by the models, and
+//! no longer by the fallback to rules. `Held` counts the cases checked.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::{Decider, JournalEvent};

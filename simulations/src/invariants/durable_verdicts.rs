@@ -1,7 +1,7 @@
 //! E4: every acknowledged event is stored on a disk and counted exactly once, and replicas of the
 //! same verdicts agree.
 //!
-//! Each disk has a *ledger* of scored ranges, such as "7 verdicts among events 10 to 20 of this
+//! Each disk has a ledger of scored ranges, such as "7 verdicts among events 10 to 20 of this
 //! source". Ranges are replicated and may overlap, so they cannot simply be summed: 0..10 with 4,
 //! 10..20 with 7 and 0..20 with 11 are 11 verdicts.
 

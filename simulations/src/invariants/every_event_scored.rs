@@ -1,7 +1,6 @@
 //! E1: every acknowledged event has a verdict, and its ledger entry survives.
 //!
-//! A node's *ledger* stores the offset up to which each source is scored. Offsets count events from
-//! 1.
+//! The ledger's offsets count events from 1.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::{JournalEvent, Operation, OperationResult};

@@ -1,8 +1,6 @@
 //! R2: every acknowledged write is in the log of every node that is up at the end.
 //!
-//! The *bound* is the time that the cluster gets to recover once the faults have ended (*healing*).
-//! A *settled* node has been up and connected for that long at the end of the run. Only such nodes
-//! must have caught up.
+//! Only settled nodes must have caught up.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::{JournalEvent, Operation, OperationResult};

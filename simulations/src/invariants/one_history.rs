@@ -4,8 +4,8 @@
 //! leaders by term and then by node ID, so a node with a higher ID can supersede a leader within
 //! the same term.
 //!
-//! An entry's `subject` is the node that it is about. A `chain` is a hash of all log entries up to
-//! an index, and a `digest` a hash of the state after them.
+//! A `chain` is a hash of all log entries up to an index, and a `digest` a hash of the state after
+//! them.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::experiment::WorldKind;

@@ -1,6 +1,5 @@
 //! O2: soon after healing, every workload has an owner with a valid lease.
 //!
-//! The *bound* is the time that the cluster gets to recover once the faults have ended (*healing*).
 //! An `Acts` entry gives the number of a node's valid leases. The leader moves a failed node's
 //! workloads only once enough voters agree on the failure, which can take longer in the two cases
 //! below.

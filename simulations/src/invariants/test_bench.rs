@@ -1,7 +1,6 @@
 //! Builds synthetic journals for checker tests.
 //!
-//! A *journal* lists what happened in a simulated run, and a checker reads it to decide whether an
-//! invariant held. `Heals` marks the end of the faults, and `plan.heal` is the time left after it.
+//! `Heals` marks the end of the faults, and `plan.heal` is the time left after it.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::experiment::Experiment;

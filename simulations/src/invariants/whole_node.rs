@@ -1,7 +1,5 @@
 //! The invariants that the scenarios of the in-process world check as they go, because they depend
 //! on responses and files that would not fit into a journal.
-//!
-//! That world runs whole nodes in one process, and a *scenario* is a simulated user of them.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;

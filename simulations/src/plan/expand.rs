@@ -1,9 +1,8 @@
 //! Expands an experiment and a seed into a plan.
 //!
-//! An *experiment* is a file that describes a simulated cluster, its clients (`workloads`) and its
-//! faults, with ranges such as `1s..30s`. A *plan* has one value for each. The experiment's `swarm`
-//! section asks for further, random faults. Each part has its own fork of the random numbers, so
-//! that changing it leaves the others as they were.
+//! An experiment has ranges such as `1s..30s`, and a plan has one value for each. The experiment's
+//! `swarm` section asks for further, random faults. Each part has its own fork of the random
+//! numbers, so that changing it leaves the others as they were.
 
 use super::{
     FaultAction, FaultStart, LinkScope, MILLI, Micros, Plan, PlannedFault, PlannedLink,

@@ -1,8 +1,5 @@
 //! Converts a plan back into an experiment without randomness, so that a failure can be saved as a
 //! regression test.
-//!
-//! An *experiment* is a file that describes simulations, with ranges and random choices.
-//! *Expanding* it with a seed gives a *plan*, the exact description of one run.
 
 use super::expand::{LOCAL_LINK, METRO_LINK, client_interval};
 use super::{

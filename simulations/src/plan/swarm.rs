@@ -3,9 +3,9 @@
 //! Each run omits a random subset of fault kinds, which finds more bugs than enabling all of them
 //! (Groce, Zhang, Eide, Chen and Regehr, "Swarm testing", ISSTA 2012).
 //!
-//! A *plan* describes one simulated run: its nodes, its clients, its faults, and the *tuning* of
-//! limits and timeouts inside the nodes. Faults start within `plan.duration`. Then the nodes of the
-//! *core* are healed, and must recover whatever the state of the others.
+//! A plan includes the *tuning* of limits and timeouts inside the nodes. Faults start within
+//! `plan.duration`. Then the nodes of the core are healed, and must recover whatever the state of
+//! the others.
 //!
 //! The probabilities and ranges only spread the runs over mild and severe cases. Changing one, or
 //! the order of the draws, changes the plan of every recorded seed.

@@ -1,7 +1,7 @@
 //! Forwards packets between the TUN devices of all namespaces, as scheduled by a [`PacketQueue`].
 //!
-//! Real nodes under test run in network namespaces of their own. An *endpoint* is the index of one
-//! namespace, and the queue applies the delays and faults of the links between them.
+//! An *endpoint* is the index of one namespace, and the queue applies the delays and faults of the
+//! links between them.
 
 use super::queue::PacketQueue;
 use crate::plan::{MILLI, Micros};

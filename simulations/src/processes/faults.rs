@@ -1,9 +1,6 @@
 //! Fault injection for the process world.
 //!
-//! The nodes are real processes, whose packets pass through an *emulator*. A fault is identified by
-//! its index in the run's *plan*. A *zombie* is a removed node that returns with its old disk, and
-//! a *drain* moves all workloads out of a region. A node's *incarnation* tells its successive
-//! processes apart.
+//! A fault is identified by its index in the plan.
 
 use super::Error;
 use super::harness::{Harness, HarnessEvent};

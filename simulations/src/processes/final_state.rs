@@ -1,9 +1,8 @@
 //! Collects the final state of a run: first from the running nodes, then from their disks after
 //! shutdown.
 //!
-//! It goes into the run's *journal*, for the invariants to check. A real process cannot be watched
-//! as it applies log entries, so those events are reconstructed from its Raft log. A *hash chain*
-//! covers an entry and all earlier ones, so equal values mean equal logs. X1 labels a crash or
+//! It goes into the journal, for the invariants to check. A real process cannot be watched as it
+//! applies log entries, so those events are reconstructed from its Raft log. X1 labels a crash or
 //! hang, and X3 state that is unreadable or handled unsafely.
 
 use super::Error;

@@ -1,10 +1,4 @@
 //! The main loop of a run: fires scheduled events and supervises the node processes.
-//!
-//! The *harness* carries out a *plan* of clients and faults on real processes, and records what
-//! happens for the invariants to check. At *healing*, the faults end on a *core* of nodes, which
-//! must then recover in the *liveness phase*. A *trigger* is an observed event, such as an
-//! election, that starts a fault. `Sometimes` records that a run has reached a situation worth
-//! testing.
 
 use super::availability::AvailabilityClient;
 use super::bad_disks::DiskFaults;

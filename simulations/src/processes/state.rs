@@ -1,7 +1,4 @@
 //! State shared by the harness's tasks: the journal and the latest observations of the nodes.
-//!
-//! The *harness* injects faults into real node processes. Its *journal* lists what happened, for
-//! the invariants to check. An entry's *subject* is the index of its node or client, if any.
 
 use crate::experiment::Trigger;
 use crate::journal::{Journal, JournalEvent};

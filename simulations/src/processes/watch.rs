@@ -1,6 +1,4 @@
 //! Polls every node's status four times a second and records the changes.
-//!
-//! A *trigger* is an observed change, such as a new leader, on which a planned fault can start.
 
 use super::state::SharedState;
 use crate::experiment::{Trigger, parse_proc_bytes};

@@ -1,7 +1,6 @@
 //! Extracts the data series for the timeline in a chaos run's report from its journal.
 //!
-//! An entry's `subject` is the node or client that it is about. `Acts` gives the number of
-//! workloads for which a node holds a valid lease.
+//! `Acts` gives the number of workloads for which a node holds a valid lease.
 
 use crate::journal::{Decider, JournalEvent};
 use crate::plan::{Micros, SECOND};

@@ -1,7 +1,6 @@
 //! `watchfire forecast --findings`: forecasts from the hourly counts of a cluster or of `detect`.
 //!
-//! An outlook is one series of hourly counts together with its forecast. A band is a forecast's
-//! prediction interval at one level, such as 80%.
+//! A band is a forecast's prediction interval at one level, such as 80%.
 
 use super::Arguments;
 use super::output::{print_capacity, print_forecasts};

@@ -1,8 +1,7 @@
 //! Installs and removes packs, in a cluster or in the local state.
 //!
-//! Documents are the files that a cluster replicates. `with_documents` passes its callback a state
-//! directory: the local one, or a temporary copy of the named documents, whose changes are then
-//! uploaded.
+//! `with_documents` passes its callback a state directory: the local one, or a temporary copy of
+//! the named documents, whose changes are then uploaded.
 
 use super::files::{fetch, open_installed, save_installed};
 use crate::backend::{Backend, BackendArgs};

@@ -1,8 +1,7 @@
 //! The available rules, together with the text that they were loaded from.
 //!
 //! Rules come from the built-in files (the pack), from the sources that `rules add` has stored, and
-//! from `--rules`. An edit is a user's stored version of one rule, which overrides the original. A
-//! correlation is a Sigma rule that counts the hits of other rules.
+//! from `--rules`. A correlation is a Sigma rule that counts the hits of other rules.
 
 use super::source::rule_files;
 use crate::paths;

@@ -3,9 +3,8 @@
 //! Other threads read the logs and test their events. This one collects the matches in file order,
 //! so that sums, limits and hints are the same on any number of cores.
 //!
-//! A search has a filter and a goal, which lists the outputs and the period. A gap is a part
-//! of the input that could not be searched. The census notes which of the query's fields occur in
-//! events, so that the result can point out unknown fields.
+//! A search has a filter and a goal, which lists the outputs and the period. The census notes which
+//! of the query's fields occur in events, so that the result can point out unknown fields.
 
 mod matcher;
 mod pool;

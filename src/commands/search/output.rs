@@ -1,7 +1,6 @@
 //! Prints the results of searches and backtests. Totals and gaps go to standard error.
 //!
-//! A page holds a `table` of counts, `rows` with named `columns`, or plain `events`. A gap is a
-//! part of the data that could not be searched.
+//! A page holds a `table` of counts, `rows` with named `columns`, or plain `events`.
 
 use super::json::JsonDocument;
 use super::layout::{Layout, MAX_WIDTH};

@@ -1,13 +1,12 @@
 //! Commands that run many seeds: `run`, `explore` and `mutants`.
 //!
-//! A campaign holds the results of all seeds of one experiment, and a world is the environment that
-//! they run in. Simulated times are in microseconds. With `output.beside`, a node has started this
-//! process as a background job, and reads its output as JSON lines.
+//! A campaign holds the results of all seeds of one experiment. Simulated times are in
+//! microseconds. With `output.beside`, a node has started this process as a background job, and
+//! reads its output as JSON lines.
 //!
-//! Each seed gives a plan of faults and operations. Its run fails if it violates an invariant, and
-//! shrinking then looks for a smaller plan that still does. `run.trace` is a hash of the run's
-//! events. A coverage goal (`sometimes`) is a situation, such as a change of leader, that some seed
-//! should reach for a pass to mean anything.
+//! A run fails if it violates an invariant, and shrinking then looks for a smaller plan that still
+//! does. `run.trace` is a hash of the run's events. A coverage goal (`sometimes`) is a situation,
+//! such as a change of leader, that some seed should reach for a pass to mean anything.
 
 use super::{
     ExploreArgs, MutantsArgs, Output, REPRODUCIBLE_BUILD, Run, background, load_experiment,

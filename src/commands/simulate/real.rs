@@ -1,9 +1,8 @@
 //! Runs experiments with real node processes, one seed at a time, and probes which faults the host
 //! supports.
 //!
-//! Each seed expands an experiment into a plan of faults and operations. The harness starts the
-//! nodes, carries out the plan and records what happens in a journal, with times in microseconds. A
-//! campaign holds the results of all seeds.
+//! The harness starts the nodes, carries out the plan and records what happens in a journal, with
+//! times in microseconds.
 
 use super::{Output, Run, multi_seed};
 use anyhow::{Context, Result, bail};

@@ -1,8 +1,7 @@
 //! Commands that work on a single run: `replay` and `shrink`.
 //!
-//! Both start from a run's report, which includes its plan: the faults and operations of one seed.
-//! `replay` runs that plan again, and `shrink` looks for a smaller one that violates the same
-//! invariant. The journal lists a run's events. Its world is the environment that it runs in.
+//! Both start from a run's report, which includes its plan. `replay` runs that plan again, and
+//! `shrink` looks for a smaller one that violates the same invariant.
 //!
 //! Times are in microseconds since the start of the run. A trace is a hash of a run's events.
 

@@ -2,7 +2,7 @@
 //!
 //! `watchfire up` runs a local cluster, in which `children[i]` is the process of `nodes[i]`. The
 //! cluster is fresh if no node has state from an earlier run, and otherwise resumed. A member is
-//! admitted once it may own workloads, and durable while it is in contact with a quorum.
+//! admitted once it may own workloads.
 
 use super::{PlannedNode, last_line, log_path};
 use admin::{ClusterClient, NodeClient, ReachableNode, operator};

@@ -2,8 +2,6 @@
 //!
 //! A file is generated once. Later runs change a key only when the options of `up` give it another
 //! value than in the previous run.
-//!
-//! `watchfire up` runs a local test cluster.
 
 use anyhow::{Context, Result};
 use host::files::write;

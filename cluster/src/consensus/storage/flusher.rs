@@ -1,7 +1,5 @@
 //! Flushes the journal into the database, one area at a time and concurrently with appends.
 //!
-//! The journal alternates between two *areas*, and numbers each use of one as a *generation*.
-//!
 //! Raft's writes go to the journal first, which takes only one fsync. A full area is copied to the
 //! database, and can then be reused. At startup, the areas that were not copied are *replayed*.
 

@@ -1,8 +1,8 @@
 //! The journal frame format: a length, the encoded headers of the writes, and the raw entry
 //! records.
 //!
-//! The journal is the write-ahead file of the Raft log, and a frame holds the writes of one fsync.
-//! Entries are already *sealed*, that is encoded with a checksum, so they are copied as they are.
+//! A frame holds the writes of one fsync. Entries are already encoded with a checksum, so they are
+//! copied as they are.
 
 use super::log_disk::{LogWrite, VERSION};
 use crate::consensus::types::{LogId, Vote};

@@ -3,8 +3,7 @@
 //!
 //! Values are *sealed*: encoded with a checksum that also covers their key. All writes are durable.
 //!
-//! The *journal* is a write-ahead file that is copied here in numbered parts, its *generations*.
-//! Startup replays those that were not copied yet.
+//! The journal is copied here by generation. Startup replays those that were not copied yet.
 
 use super::OpenGuard;
 use crate::consensus::limits::CACHE_BYTES;

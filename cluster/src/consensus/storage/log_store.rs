@@ -1,11 +1,9 @@
 //! The openraft log storage. Entries are readable as soon as they are appended, and count toward a
 //! commit once they are durable.
 //!
-//! An entry passes through three places. It enters the memory cache at once. It becomes *durable*
-//! in the *journal*, a write-ahead file with two alternating areas, each use of which is a
-//! *generation*. A full area is *flushed* to the database, after which the cache may evict its
-//! entries. In openraft, a node's *vote* names a term and a candidate, and is *committed* once that
-//! one leads.
+//! An entry passes through three places. It enters the memory cache at once. It becomes durable in
+//! the journal. A full area of the journal is flushed to the database, after which the cache may
+//! evict its entries.
 
 use super::durable::DurableLogId;
 use super::frame;

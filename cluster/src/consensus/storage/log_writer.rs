@@ -1,9 +1,6 @@
 //! The Raft log writer. It batches pending writes into one journal frame, so that a single fsync
 //! covers them all (group commit). One journal area is flushed to the database while the other is
 //! written.
-//!
-//! The *journal* is a write-ahead file with two alternating *areas*, and each use of an area is a
-//! numbered *generation*.
 
 use super::flusher::Flusher;
 use super::frame;

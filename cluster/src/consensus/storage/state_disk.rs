@@ -4,8 +4,8 @@
 //! together with the checkpoint. A file would need a write, a rename and a directory sync, and a
 //! power loss could fall between them.
 //!
-//! Both hold the encoded control log. A node restarts from the *checkpoint*, and Raft sends the
-//! *snapshot* to followers that are too far behind. Each record is *sealed* with a checksum.
+//! Both hold the encoded control log. A node restarts from the checkpoint, and Raft sends the
+//! snapshot to followers that are too far behind. Each record has a checksum.
 
 use super::OpenGuard;
 use crate::consensus::limits::CACHE_BYTES;

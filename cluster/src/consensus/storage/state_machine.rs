@@ -3,9 +3,6 @@
 //! A *checkpoint* shortens the replay at startup, and lets the log be purged up to it. A *snapshot*
 //! has the same content, and is what Raft sends to lagging followers. The *observer* is a hook with
 //! which simulations check what a node applies.
-//!
-//! `is_live(Mutant::..)` enables a deliberate bug for testing the simulations, and is otherwise
-//! false.
 
 use super::durable::DurableLogId;
 use super::state_disk::{Checkpoint, StateDisk};

@@ -1,7 +1,7 @@
 //! The leader's planning loop. It waits for Raft, so that the coordinator never has to.
 //!
-//! The *coordinator* is the actor that decides which node should own each workload. This loop asks
-//! it for a *placement*, the commands that move workloads, and commits them to the control log.
+//! This loop asks the coordinator for the commands that move workloads, and commits them to the
+//! control log.
 
 use super::CoordinatorMessage;
 use crate::coordinator::limits::{MAX_CONCURRENT_COMMANDS, PLAN_INTERVAL, ROUND_TIMEOUT};

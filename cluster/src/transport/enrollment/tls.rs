@@ -1,8 +1,5 @@
 //! TLS for enrollment. The server presents a leaf certificate followed by its authority, and the
 //! client trusts the authority whose hash its token pins. The client has no certificate.
-//!
-//! In *enrollment*, a new machine uses a join token to obtain its certificate. The *inviter* is the
-//! server that issued the token.
 
 use super::super::authority::CertifiedKeyPem;
 use super::super::error::Error as LinkError;

@@ -1,8 +1,7 @@
 //! The currently open file of a followed log.
 //!
-//! A log can be truncated and rewritten in place. To notice that, the reader keeps the file's first
-//! bytes (its *head*) and those before the read position (its *tail*), and compares them after each
-//! read. A *segment* here is one file of the log.
+//! A log can be truncated and rewritten in place. To notice that, the reader keeps the file's head
+//! and tail, and compares them after each read.
 
 use crate::read::{ByteSource, append_chunk};
 use crate::rotation::{HEAD_BYTES, TAIL_BYTES};

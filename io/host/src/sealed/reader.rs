@@ -1,7 +1,7 @@
 //! Random access to a file that was written whole.
 //!
-//! A sealed (encrypted) file is a header followed by records. Each record but the last holds one
-//! full chunk of content, so the record for an offset can be computed.
+//! A sealed file is a header followed by records. Each record but the last holds one full chunk of
+//! content, so the record for an offset can be computed.
 
 use std::fs::File;
 use std::io;

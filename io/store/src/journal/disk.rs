@@ -1,8 +1,5 @@
-//! The file of a journal. The vault, which manages encryption at rest, can replace it between two
-//! operations with a copy under the current key.
-//!
-//! A *journal* is a write-ahead log, and a `SealedBackend` a file that is encrypted as the vault's
-//! policy demands.
+//! The file of a journal. The vault can replace it between two operations with a copy under the
+//! current key.
 
 use crate::backend::BackendResult;
 use crate::sealed_file::{JOURNAL, SealedBackend, is_exposed};

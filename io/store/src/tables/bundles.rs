@@ -1,7 +1,4 @@
 //! `bundles`: version → blob hash, metadata and creation time.
-//!
-//! A bundle's bytes are a *blob*, which the `blobs` table stores by hash. `record::seal` encodes a
-//! value with a checksum that also covers its key, and `record::open` verifies and decodes it.
 
 use super::blobs;
 use crate::error::check_limit;

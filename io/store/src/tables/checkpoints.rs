@@ -1,6 +1,4 @@
 //! `checkpoints`: name → opaque bytes, such as a source's position or a shard's state.
-//!
-//! To *seal* a value here is to add its format version and a checksum, which *opening* verifies.
 
 use crate::error::check_limit;
 use crate::limits::{MAX_CHECKPOINT_BYTES, MAX_KEY_BYTES};

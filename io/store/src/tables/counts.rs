@@ -2,8 +2,6 @@
 //!
 //! The entry with the higher offset wins, so reading a segment again counts nothing twice. A
 //! finding's count is the sum over its segments.
-//!
-//! `record::seal` adds a version and a checksum to a value, and `record::open` verifies them.
 
 use crate::error::check_limit;
 use crate::limits::MAX_KEY_BYTES;

@@ -1,8 +1,5 @@
 //! `examples`: (finding, index) → an example verdict with its explanation and model input.
 //!
-//! An *example* is one of the few events that a finding keeps as evidence. `record::seal` adds a
-//! version and a checksum to a value, and `record::open` verifies them.
-//!
 //! The examples of a settled finding are *packed* into one compressed record, under the index
 //! [`PACKED`]. They are unpacked before any of them changes.
 

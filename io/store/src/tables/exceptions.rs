@@ -1,8 +1,8 @@
 //! `exceptions`: ID → exception, and `hidden`: ID → suppression counts. Cluster nodes use only the
 //! second table, because their exceptions are in the control log.
 //!
-//! An *exception* is a user's order to suppress the verdicts within its *scope*, from which its ID
-//! derives. The counts say how much it has suppressed, and when it last did.
+//! An exception's ID derives from its scope. The counts say how much it has suppressed, and when it
+//! last did.
 
 use crate::error::check_limit;
 use crate::limits::MAX_EXCEPTIONS;

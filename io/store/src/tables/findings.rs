@@ -1,8 +1,6 @@
 //! `threats`: ID → finding, and `threats_index`: (severity, last seen, ID) for listing.
 //!
 //! One index serves both orders: a reverse scan by severity, or a merge of five ranges by time.
-//!
-//! To *seal* a value here is to add its format version and a checksum, which *opening* verifies.
 
 use crate::limits::{MAX_LISTED_FINDINGS, MAX_PREFIX_MATCHES};
 use crate::{Error, Result, StoreView, record};

@@ -2,9 +2,6 @@
 //! and `hits_order`: sequence number → (finding, source), for evicting the oldest lists.
 //!
 //! When several nodes may have counted the same events, their lists allow an exact recount.
-//!
-//! A busy site can be split by network into *divisions*, which are analyzed separately.
-//! `record::seal` adds a version and a checksum to a value, and `record::open` verifies them.
 
 use crate::{Result, StoreView, record};
 use domain::FindingId;

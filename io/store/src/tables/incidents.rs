@@ -2,9 +2,6 @@
 //! assignee, in the store of `detect`. `reviewed`: finding → its evidence at the last triage.
 //!
 //! Their types belong to crates above this one, so the functions are generic.
-//!
-//! `record::seal` encodes a value with its format version and a checksum that covers its key.
-//! `record::open` verifies and decodes it.
 
 use crate::{Result, StoreView, record};
 use domain::FindingId;

@@ -1,6 +1,4 @@
 //! `meta`: name → number. Holds the schema version and the incarnation.
-//!
-//! `record::seal` adds a version and a checksum to a value, and `record::open` verifies them.
 
 use crate::{Error, Result, StoreView, record};
 use redb::{ReadableTable, TableDefinition};

@@ -1,7 +1,6 @@
 //! Converts the typed values of a template's substitutions to JSON.
 //!
-//! Windows event logs (EVTX) store each event as binary XML: a shared *template*, and the
-//! *substitutions* that fill its placeholders, each with a type code.
+//! In an event log (EVTX), each substitution has a type code.
 
 use jiff::Timestamp;
 use jiff::tz::Offset;

@@ -1,7 +1,6 @@
 //! Wires up the actors that watch response targets, send reminders and plan capacity.
 //!
-//! A *response target* is the time within which analysts should handle an incident. A `Service`
-//! describes a supervised actor, and an `idle` one only holds its place in the tree.
+//! A `Service` describes a supervised actor, and an `idle` one only holds its place in the tree.
 
 use super::SharedServices;
 use crate::RunningNode;

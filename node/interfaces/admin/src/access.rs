@@ -1,7 +1,7 @@
 //! Management of the API's credentials: sign-in links, sessions and API keys.
 //!
 //! All three are *tokens*. The control log stores only a token's ID, which is the hash of its
-//! secret. A *region scope* limits the changes of a user or token to some regions.
+//! secret.
 
 use super::client::unexpected;
 use super::{ClusterClient, CommitOutcome, Error};

@@ -1,8 +1,7 @@
 //! Staged rollout of model bundles, from a file to all nodes.
 //!
 //! A bundle is first *registered*: it gets a version, and every node fetches and tests it. It then
-//! takes the steps of [`BundleStep`]. A *plan* describes a step without taking it. The *epoch* here
-//! counts the changes of the active bundle.
+//! takes the steps of [`BundleStep`]. The *epoch* here counts the changes of the active bundle.
 
 use super::client::node_errors;
 use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};

@@ -2,7 +2,7 @@
 //! members.
 //!
 //! *Seed nodes* are the addresses that the client is configured with. It learns the other members
-//! from the first that responds. An *operator* is a person who uses the CLI with a certificate.
+//! from the first that responds.
 
 use super::{CommitOutcome, Error};
 use cluster::control::{self, ControlRequest, ControlResponse, MemberView, NodeStatus};

@@ -1,7 +1,7 @@
 //! Distribution of rules and indicator lists to all nodes of a cluster.
 //!
-//! A *document* is a named file that every node loads. The control log holds its version and hash,
-//! and the compressed content is downloaded by that hash.
+//! The control log holds each document's version and hash, and the compressed content is downloaded
+//! by that hash.
 
 use super::client::{NODE_TIMEOUT, unexpected};
 use super::{ClusterClient, CommitOutcome, Error, NodeClient};

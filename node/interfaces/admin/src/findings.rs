@@ -1,10 +1,8 @@
 //! One interface to list, explain and triage findings, whether they are in a local store or in a
 //! cluster.
 //!
-//! *Examples* are the few events that are stored with a finding. A cluster replicates the finding
-//! to all nodes, but each example stays on the node that analyzed it. A *label* is an analyst's
-//! classification as a true or false positive, and a *budget* the tolerated rate of false
-//! positives, which sets the models' thresholds.
+//! A cluster replicates a finding to all nodes, but each of its examples stays on the node that
+//! analyzed it.
 
 use super::client::unexpected;
 use super::triage::{describe_changes, prefix_query, single_match};

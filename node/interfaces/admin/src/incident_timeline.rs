@@ -1,8 +1,7 @@
 //! Reads the timeline of an incident. Each node holds the events that it has analyzed.
 //!
-//! A *match* is an event on which a rule or a model alerted, and its key orders it by time. The
-//! export merges the nodes' pages of matches into one file. *Steps* are the matches from which an
-//! attack is told and drawn.
+//! A match's key orders it by time. The export merges the nodes' pages of matches into one file.
+//! *Steps* are the matches from which an attack is told and drawn.
 
 use super::findings::EXAMPLES_TIMEOUT;
 use super::{Error, FindingSource, NodeClient};

@@ -1,7 +1,7 @@
 //! Operations to inspect, configure and trigger a cluster's retraining.
 //!
-//! Retraining runs in numbered *cycles*, each of which trains new models and compares them with the
-//! current ones. Its settings and the request for a cycle are flags in the control log.
+//! Retraining runs in numbered cycles. Its settings and the request for a cycle are flags in the
+//! control log.
 
 use super::{ClusterClient, Error, NodeClient};
 use cluster::{BoxFuture, rpc};

@@ -1,8 +1,8 @@
 //! Describes retraining in text, for both the terminal and the console.
 //!
-//! A *cycle* trains new models for each event class, and compares them with the current ones. Its
-//! *evidence* is the measurements of that comparison, and its *ruling* the result. In *federated*
-//! training, each region trains on its own events, and only the models are combined.
+//! A cycle's *evidence* is the measurements that compare its models with the current ones, and its
+//! *ruling* the result. In *federated* training, each region trains on its own events, and only the
+//! models are combined.
 
 use detection::tally::UnusualEvent;
 use formatting::{number, plural, time, visible};

@@ -1,7 +1,6 @@
 //! Operations on notification channels and their delivery log.
 //!
-//! A channel's configuration is a *document*: a file that the cluster distributes to all nodes. One
-//! node at a time sends the channel's notifications.
+//! A channel's configuration is a document. One node at a time sends the channel's notifications.
 
 use super::client::NODE_TIMEOUT;
 use super::{ClusterClient, Error, Gathered, NodeClient, NodeErrors};

@@ -1,7 +1,6 @@
 //! Operations on personal data: export, erasure, legal holds and pseudonyms.
 //!
-//! A *subject* is the person whom the data is about, identified by the spellings of a name. A
-//! *legal hold* protects a subject's data from erasure.
+//! A subject is identified by the spellings of a name.
 
 use super::client::{node_errors, unexpected};
 use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};

@@ -1,7 +1,7 @@
 //! Splits the raw record of a stored example into named fields.
 //!
-//! An *example* is an event that is stored with its finding. Its record is tried as a row of Zeek's
-//! tab-separated logs, then as JSON, and then with the log parsers.
+//! The record is tried as a row of Zeek's tab-separated logs, then as JSON, and then with the log
+//! parsers.
 
 use domain::{Event, EventClass, Example, event};
 use pipeline::stored_record::{complete_json, decode};

@@ -1,7 +1,6 @@
 //! Operations on playbook runs and on the configuration of response integrations.
 //!
-//! A *playbook* is a workflow of response actions, such as blocking an address, and a *run* is one
-//! execution of it. A run waits at a *prompt*, also called a question, until a user answers.
+//! A run waits at a *prompt*, also called a question, until a user answers.
 
 use super::client::unexpected;
 use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};

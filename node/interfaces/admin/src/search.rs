@@ -1,7 +1,6 @@
 //! Searches and backtests over the archive.
 //!
-//! A *backtest* runs a rule over archived events. `node(None)` picks any reachable node, which
-//! answers for the whole cluster.
+//! `node(None)` picks any reachable node, which answers for the whole cluster.
 
 use super::{ClusterClient, Error};
 use ::search::{BacktestReport, BacktestRequest, SearchRequest, SearchResponse};

@@ -1,6 +1,6 @@
 //! Queries how much of a log a cluster has already analyzed.
 //!
-//! A node's ledger lists the byte ranges of each source that it has analyzed, per workload.
+//! A node keeps its ledger per workload.
 
 use super::ClusterClient;
 use super::client::NODE_TIMEOUT;

@@ -1,7 +1,6 @@
 //! Manual workload moves.
 //!
-//! A workload's owner must be in its *home* or *failover* region. An *order* is an operator's
-//! instruction to take a region out of service, such as a drain.
+//! A workload's owner must be in its home or failover region.
 
 use super::placement::PlacementSnapshot;
 use super::regions::MoveGoal;

@@ -1,8 +1,7 @@
 //! Endpoints for edge nodes: those that they call, and their list.
 //!
-//! An edge node is a machine outside the cluster that reports its findings. It is invited with a
-//! token, which holds an API key named `NAME (invited)`. Joining replaces that key with one named
-//! `NAME`, of which the edge node sends only the hash.
+//! An edge node is invited with a token, which holds an API key named `NAME (invited)`. Joining
+//! replaces that key with one named `NAME`, of which the edge node sends only the hash.
 //!
 //! The *hub* is this node's service that accepts their reports and serves their downloads.
 

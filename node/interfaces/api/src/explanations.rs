@@ -1,7 +1,6 @@
 //! Endpoint that explains a finding with one explanation method per request.
 //!
-//! A *dossier* holds the models' reasons for one event by all methods, of which a response selects
-//! one.
+//! A dossier covers all methods, of which a response selects one.
 
 use super::SharedState;
 use super::body::Object;

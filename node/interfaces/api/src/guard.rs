@@ -1,10 +1,10 @@
 //! Authentication, RBAC and audit logging for all routes. Each route declares its required
 //! permission as `x-permission` in its OpenAPI description.
 //!
-//! Three limits apply on top of a role's permissions. Only the *provider*, which is the default
-//! tenant, may change the cluster itself. A caller with a *region scope* may change only those
-//! regions. A *pseudonymous* role sees stand-ins for all names, and may use only the routes made
-//! for it. A user who lacks a required second factor may only add one.
+//! Three limits apply on top of a role's permissions. Only the provider may change the cluster
+//! itself. A caller with a region scope may change only those regions. A *pseudonymous* role sees
+//! stand-ins for all names, and may use only the routes made for it. A user who lacks a required
+//! second factor may only add one.
 //!
 //! Audit entries go to the control log, which needs a quorum. Without one, `WithoutQuorum::Spool`
 //! keeps the entry on this node's disk and lets the request proceed, whereas `Fail` refuses it.

@@ -1,7 +1,4 @@
 //! Endpoints for sites. They return the same JSON as the CLI.
-//!
-//! A site is a set of logs that one node analyzes together. A division is a site that takes the
-//! events of some networks from its parent.
 
 use super::SharedState;
 use super::body::Object;

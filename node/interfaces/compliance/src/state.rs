@@ -1,7 +1,4 @@
 //! Evidence from the cluster's current state: retention, encryption, access and incidents.
-//!
-//! A node's *vault* encrypts its stored data. A *legal hold* suspends deletion. A *milestone* is
-//! the acknowledgement, containment or closing of an incident, and may have a target time.
 
 use crate::Period;
 use crate::sections::{Table, Topic};

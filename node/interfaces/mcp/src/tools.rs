@@ -1,6 +1,4 @@
 //! The table of tools, and their translation to API requests.
-//!
-//! A *tool* is an operation that an AI assistant can call through the Model Context Protocol (MCP).
 
 use serde_json::{Map, Value, json};
 

@@ -1,7 +1,6 @@
 //! Renders the explanation of a finding for the terminal.
 //!
-//! An *example* is an event that is stored with its finding, and its *dossier* holds the models'
-//! detailed reasons. A *contribution* is one feature's share of the score.
+//! A *contribution* is one feature's share of the score.
 
 use super::evidence::{is_superseded, rule_name};
 use crate::terminal::lines::wrap;

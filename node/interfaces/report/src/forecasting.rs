@@ -2,9 +2,7 @@
 //! critical windows and backtests.
 //!
 //! An *origin* is the time from which a forecast starts, and the *horizon* its length in steps. A
-//! *series window* is the history up to one origin, whereas a *critical window* is a future period
-//! with unusually high values. An *outlook* is a series that Watchfire counts itself, with its
-//! forecast.
+//! *series window* is the history up to one origin.
 
 pub mod capacity;
 mod notes;

@@ -1,8 +1,7 @@
 //! Renders forecasts as a self-contained HTML page with history, forecast bands, past forecasts and
 //! critical windows. The page has no scripts or external resources.
 //!
-//! A band is a prediction interval, and a critical window a period with unusually high values. For
-//! hourly data, the short season is a day and the long season a week.
+//! For hourly data, the short season is a day and the long season a week.
 
 use super::document::{head, style_only_policy};
 use crate::forecasting::capacity::DailyCapacity;

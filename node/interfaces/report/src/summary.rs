@@ -1,9 +1,4 @@
 //! The manager's report: trends, response times, noisy rules, countries and source coverage.
-//!
-//! Findings are *noise* if they resemble those that analysts labelled as false positives.
-//!
-//! A *milestone* is the acknowledgement, containment or closing of an incident, and its *target*
-//! the time within which that should happen.
 
 mod overview;
 mod tables;

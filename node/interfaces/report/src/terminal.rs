@@ -6,8 +6,7 @@
 //! module never queries the terminal.
 //!
 //! A *quarantined* record could not be parsed, whereas an *unanalyzed* one was parsed, but no rule
-//! or model applies to it. An *exception* declares some activity benign, and suppresses its
-//! verdicts.
+//! or model applies to it.
 
 mod incidents;
 pub(crate) mod lines;

@@ -3,7 +3,7 @@
 //!
 //! A node is a tree of actors, which the page calls *components*. Each handles the messages in its
 //! mailbox, and its supervisor restarts it after a failure. In each row of the tree, a *strip* has
-//! one bar per node. `fresh` is the indicator of the data's age in a panel's header.
+//! one bar per node.
 
 mod inspect;
 

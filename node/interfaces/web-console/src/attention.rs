@@ -1,8 +1,6 @@
 //! The work queue: pending approvals, then open incidents by severity, then system problems.
 //!
-//! An approval is a *question* at which a run of a response playbook waits for a user, until a
-//! deadline. *Response targets* are the times within which an incident should be acknowledged,
-//! contained and closed.
+//! An approval is a question at which a run waits for a user, until a deadline.
 
 use super::actors::NodeActor;
 use super::cluster_cache::{Cached, NodeStall, PendingApprovals};

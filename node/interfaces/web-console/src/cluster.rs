@@ -2,11 +2,10 @@
 //! operations with their plans.
 //!
 //! A region is serving if all of its workloads have an active owner, and durable if most of its
-//! nodes can commit writes. An order is an operation on a region: drain, fail over or isolate.
+//! nodes can commit writes.
 //!
 //! The panels show one *survey*, in which each member that responded has a `report`. A workload is
-//! *based* in its home region, but may be served elsewhere. `fresh` is the indicator of the
-//! survey's age.
+//! *based* in its home region, but may be served elsewhere.
 
 use super::map::{LinkStates, MAX_REGIONS, RegionBox, map};
 use super::throughput::NodeRate;

@@ -1,7 +1,5 @@
 //! The Diagnostics view of System health: each node's connections to its peers and to external
 //! services, its logged errors, and its own metrics beside their forecasts.
-//!
-//! `fresh` is the indicator of the data's age in a panel's header.
 
 mod connections;
 mod diagram;

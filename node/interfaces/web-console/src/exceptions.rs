@@ -1,8 +1,8 @@
 //! The exceptions page: the current list, and a form that previews which findings a new exception
 //! would suppress.
 //!
-//! An exception declares some activity benign until it expires. Its *scope* is the conditions that
-//! the activity must meet. The *draft* is the exception in the form, which is not saved yet.
+//! An exception's *scope* is the conditions that the activity must meet. The *draft* is the
+//! exception in the form, which is not saved yet.
 
 use super::finding_actions::proposed_exceptions;
 use super::widgets::{empty_state, error_panel, events, not_allowed, time_tag};

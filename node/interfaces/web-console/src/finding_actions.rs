@@ -1,6 +1,5 @@
 //! The forms that triage findings.
 //!
-//! Each becomes a plan: the API calls to make, a confirmation, and the calls that undo them.
 //! Marking findings as *expected* also adds exceptions, which suppress the same activity in future.
 
 use super::forms::{ActionPlan, ApiCall, Form, Plan};

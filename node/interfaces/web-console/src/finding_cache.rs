@@ -6,9 +6,8 @@
 //! grow with the number of findings. A page does not wait for a slow refresh, unless it follows
 //! a user's action.
 //!
-//! A filing holds the names by which a finding is grouped and searched. The cache's *version*
-//! counts the notified changes. Its *generation* counts the invalidations, each of which forces a
-//! refresh.
+//! The cache's *version* counts the notified changes. Its *generation* counts the invalidations,
+//! each of which forces a refresh.
 
 mod settled;
 

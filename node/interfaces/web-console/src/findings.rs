@@ -1,9 +1,9 @@
 //! The findings page: a filterable list with single and bulk triage.
 //!
 //! A finding covers one hour, so a *row* combines those of one entity and class, and its *lane*
-//! draws their times. A *label* marks a finding as a true or false positive. *Standalone* mode
-//! shows the results of one `detect` run, without a cluster. In the URL, `q` is the search, `from`
-//! the offset of the page, and `on` the finding in the preview pane.
+//! draws their times. *Standalone* mode shows the results of one `detect` run, without a cluster.
+//! In the URL, `q` is the search, `from` the offset of the page, and `on` the finding in the
+//! preview pane.
 
 mod preview;
 

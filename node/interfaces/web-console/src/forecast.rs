@@ -1,8 +1,7 @@
 //! The forecast page: hourly history with prediction intervals for the coming days.
 //!
 //! Each series has a *measure*: events, flagged events or new findings, of one class or, with the
-//! class `None`, in total. A *critical window* is a run of future hours that may have unusually
-//! high counts. An hour's counts are read `SETTLE_DELAY` after its end.
+//! class `None`, in total. An hour's counts are read `SETTLE_DELAY` after its end.
 
 use super::plot::{self, ChartSize, format_count, measure_label};
 use super::widgets::{empty_state, error_state, short_time, slow_freshness};

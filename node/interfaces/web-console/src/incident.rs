@@ -3,8 +3,7 @@
 //! `/threats/{id}` shows the same page, but leads with that finding and acts only on its row: the
 //! findings of the same entity and class, one per hour.
 //!
-//! The *evidence* is the example events that nodes store with each finding, and the *lead* is the
-//! one that is shown first.
+//! The *evidence* is the findings' examples, and the *lead* is the one that is shown first.
 
 mod annotations;
 mod context;

@@ -1,6 +1,4 @@
 //! The forms that triage incidents.
-//!
-//! Each form becomes a plan: the API calls to make, a confirmation, and the calls that undo them.
 
 use super::finding_actions::{exception_calls, proposed_exceptions, triage_call};
 use super::finding_cache::FindingSnapshot;

@@ -1,7 +1,7 @@
 //! The retraining panels of the models page: training cycles, drift and new devices.
 //!
-//! A *cycle* trains new models and compares them with the current ones. *Drift* is a change of the
-//! events since the training, and a *new device* one that the training data lacks.
+//! *Drift* is a change of the events since the training, and a *new device* one that the training
+//! data lacks.
 
 use super::widgets::error_state;
 use super::{Console, PageRequest};

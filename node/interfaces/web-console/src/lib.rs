@@ -8,7 +8,7 @@
 //! Attributes steer `console.js`. A live update leaves the order of a `data-hold` list alone while
 //! the user is in it, and skips a fragment whose `data-of` differs. A `data-auto` form submits on
 //! every change, and a `data-whole` form loads a full page. The keys `j` and `k` move between
-//! `data-row` elements.
+//! `data-row` elements. In a panel's header, `fresh` indicates the age of its data.
 //!
 //! Start with the table of pages in `pages`, then read one page, such as `audit`.
 

@@ -1,12 +1,8 @@
 //! The models page: each bundle's rollout stage and evidence, the bundle that each node uses, and
 //! rollout steps with their plans.
 //!
-//! A bundle holds all models under one version. In the shadow stage, nodes score a sample of events
-//! with it but ignore the results. In the canary stage, one region uses it.
-//!
-//! A bundle in either stage is on *trial*: nodes score the same events with it and with the current
-//! models, and count the differences as *paired counts*. `fresh` is the indicator of the data's
-//! age.
+//! A bundle in the shadow or canary stage is on *trial*: nodes score the same events with it and
+//! with the current models, and count the differences as *paired counts*.
 
 use super::widgets::{bar, empty_state, error_panel, freshness, reason_field};
 use super::{Console, PageContent, PageRequest, learning};

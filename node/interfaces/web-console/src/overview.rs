@@ -1,7 +1,4 @@
 //! The overview page: the work queue and overall health, and a guide until the first incident.
-//!
-//! A region is serving if all of its workloads have an active owner, and durable if most of its
-//! nodes can commit writes.
 
 use super::attention::{Subject, SystemProblem, WorkQueue, system_problems};
 use super::cluster_cache::{Cached, MeasuredForecasts, NodeStall};

@@ -1,7 +1,4 @@
 //! The forms of playbook runs.
-//!
-//! A submitted form becomes a *plan*: the API call that the console then makes for the user, and
-//! the message that confirms its success. The field `act` names the button that was pressed.
 
 use super::forms::{ActionPlan, ApiCall, Form};
 use super::widgets::url_encode;

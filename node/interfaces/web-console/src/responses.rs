@@ -1,8 +1,7 @@
 //! The responses page: pending approvals, and playbook runs with their history.
 //!
-//! A *playbook* is a workflow of response actions, such as blocking an address, and a *run* is one
-//! execution of it. A run waits at a *question* until a user answers, as with an approval. Its
-//! *effects* are the actions that it has carried out, which last until they expire or are undone.
+//! A run waits at a *question* until a user answers, as with an approval. Its *effects* are the
+//! actions that it has carried out, which last until they expire or are undone.
 
 mod proposals;
 

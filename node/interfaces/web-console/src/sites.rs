@@ -1,8 +1,6 @@
 //! The sites page: where each site is analyzed, the load of the nodes, and forms to manage sites.
 //!
-//! A site's *owner* is the node that analyzes it. If its home region fails, one of its *failover*
-//! regions takes over, the *standby* first. It is *detached* while nodes that are cut off from the
-//! quorum analyze it on their own. `fresh` is the indicator of the data's age.
+//! If a site's home region fails, one of its *failover* regions takes over, the *standby* first.
 
 use super::widgets::{bar, error_panel, freshness};
 use super::{Console, PageContent, PageRequest};

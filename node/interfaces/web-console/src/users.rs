@@ -1,11 +1,7 @@
 //! The Users page: accounts, pending invitations and API keys. Its forms are in `user_actions`.
 //!
 //! A *token* is a stored credential: an API key, a session, or a single-use sign-in link, which
-//! serves as the invitation. A *region scope* limits the changes of a user or token to some
-//! regions.
-//!
-//! The page's script leaves a form with `data-whole` to the browser, which loads the response as a
-//! whole page.
+//! serves as the invitation.
 
 use super::cluster_size::ClusterSize;
 use super::widgets::{error_panel, roles, time_tag, url_encode};

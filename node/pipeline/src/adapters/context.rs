@@ -1,7 +1,7 @@
 //! Reads context tables, and stores them in a state directory. A stored table is a plain copy.
 //!
 //! A *context table* adds fields to events, such as the location of an address. A cluster
-//! distributes it to all nodes as a *document*, a file with a name.
+//! distributes it to all nodes as a document.
 
 use domain::context::DOCUMENT_PREFIX;
 use enrichment::{ContextTables, Table, TableSummary};

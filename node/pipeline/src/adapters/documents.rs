@@ -1,8 +1,6 @@
 //! A node's local copies of cluster-wide documents: rules, indicator lists, notification channels
 //! and response integrations. Rules and indicators have the same layout as in a state directory, so
 //! the same code reads both.
-//!
-//! The `sealed` functions are file operations that apply the node's encryption at rest.
 
 pub use coordination::control_log::{PACKS_DOCUMENT as PACKS, SOURCE_URLS_DOCUMENT as SOURCE_URLS};
 

@@ -3,8 +3,8 @@
 //! A follower resumes the stored findings. If it read a file from the start after `detect` had
 //! analyzed it, every event would be added to its finding a second time.
 //!
-//! A *finite run* is `detect` without `--follow`, which stops at the end of its files. A stored
-//! position has two checkpoints: the decoder's state, and the file's identity and offset.
+//! A finite run is `detect` without `--follow`. A stored position has two checkpoints: the
+//! decoder's state, and the file's identity and offset.
 
 use super::{Input, Reader, StoredPosition};
 use crate::recorder::SOURCE_CHECKPOINT;

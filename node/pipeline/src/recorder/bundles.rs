@@ -1,8 +1,7 @@
 //! Stores model bundles, both locally trained ones and the cluster's.
 //!
-//! A *label* is an analyst's classification of a finding. Applying labels to a trained bundle
-//! derives another, which *has feedback*. The store keeps JSON metadata beside each bundle, so that
-//! it can be found and classified without being decoded.
+//! The store keeps JSON metadata beside each bundle, so that it can be found and classified without
+//! being decoded.
 
 use actors::detection::models::BundleStore;
 use actors::ports::{BoxFuture, Error};

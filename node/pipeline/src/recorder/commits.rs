@@ -1,8 +1,8 @@
 //! Turns a detection record into a store commit and reports its findings.
 //!
-//! A *record* is everything that detection has produced since the previous one, and a *commit*
-//! stores it in one transaction. A commit's *checkpoints* are named values from which a restart
-//! resumes, and its *ledger* entries list the byte ranges of the sources that are now analyzed.
+//! A *commit* stores the record in one transaction. Its *checkpoints* are named values from which a
+//! restart resumes, and its ledger entries list the byte ranges of the sources that are now
+//! analyzed.
 //!
 //! A *streaming* run, such as a node, reports findings as they change and can be resumed. A
 //! *finite* run reads files to their end, and its caller reports the findings afterwards.

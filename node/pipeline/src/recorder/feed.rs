@@ -1,9 +1,7 @@
 //! The change feed of findings, and the data that a run retains for its report.
 //!
-//! A *record* is the output of detection since the previous one. The *feed* picks from it the
-//! changes that are worth reporting. A *streaming* run follows live logs, and a *finite* run reads
-//! files to their end. An *example* is a flagged event that is kept as a finding's evidence, and a
-//! weak *signal* adds to an entity's risk without making a finding.
+//! The *feed* picks the changes that are worth reporting from each detection record. A weak
+//! *signal* adds to an entity's risk without making a finding.
 
 use crate::adapters::examples::ExampleStore;
 use crate::adapters::output::FindingsOutput;

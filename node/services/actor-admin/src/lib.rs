@@ -6,8 +6,7 @@
 //!
 //! Listing sends no messages to actors, so a hung actor is listed like any other.
 //!
-//! The *control lane* is the connection for ordinary RPCs. A *session* is a lasting connection
-//! between two nodes that carries messages for remote actors.
+//! A *session* is a lasting connection between two nodes that carries messages for remote actors.
 
 mod endpoint;
 mod local;

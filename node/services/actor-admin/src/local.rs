@@ -1,8 +1,7 @@
 //! Executes administration requests on this node, however they arrived.
 //!
-//! The *directory* lists the node's actors by their path in the supervision tree. The messages of
-//! a *suspended* actor wait until it is resumed. A restart kills an actor, which its supervisor
-//! then starts again.
+//! The messages of a *suspended* actor wait until it is resumed. A restart kills an actor, which
+//! its supervisor then starts again.
 
 use super::endpoint::AdminCall;
 use super::message::{

@@ -1,8 +1,7 @@
 //! The actor `steward`, which owns a node's administration actor and its sessions with the peers.
 //!
 //! The *administration actor* executes operators' requests to inspect or control this node's
-//! actors. A *session* is a `ractor_cluster` connection through which two nodes call each other's.
-//! Only the node with the lower ID dials, so that each pair has one session.
+//! actors. Only the node with the lower ID dials, so that each pair has one session.
 
 use super::ActorAdmin;
 use super::endpoint::Endpoint;

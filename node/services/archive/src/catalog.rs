@@ -1,12 +1,12 @@
 //! The archive's files and their descriptions in memory. Methods that touch files block.
 //!
-//! Records are appended to a *journal*, which is closed and then *sealed* into a Parquet *segment*
-//! with the same ID. IDs sort by creation time. A segment's *origin* is the node that received its
-//! records, and a *gap* is a time range that searches report as incomplete.
+//! Records are appended to a journal, which is closed and then *sealed* into a Parquet segment with
+//! the same ID. IDs sort by creation time. A segment's *origin* is the node that received its
+//! records.
 //!
-//! A segment is rewritten for *erasures*, which delete a person's data, and for parsers that users
-//! add later. Small *marker* files beside it record that progress. The *gap marker* repeats one gap
-//! in its name, which can be changed even on a full disk.
+//! A segment is rewritten for erasures, and for parsers that users add later. Small *marker* files
+//! beside it record that progress. The *gap marker* repeats one gap in its name, which can be
+//! changed even on a full disk.
 
 mod erase;
 mod gap_marker;

@@ -1,11 +1,11 @@
 //! Stores the records of a request while they are analyzed, or instead of that under overload.
 //!
-//! Records are encoded as *frames*, which the *writer* actor appends to a journal. A request waits
-//! for that. After one timeout the writer counts as *stalled* until it has written again, and the
+//! Records are encoded as frames, which the writer actor appends to a journal. A request waits for
+//! that. After one timeout the writer counts as *stalled* until it has written again, and the
 //! records of senders that cannot retry are queued without waiting.
 //!
 //! Records that cannot be stored are still analyzed. A sender that can retry is then refused, and
-//! keeps them. Those of other senders leave a *gap*, a time range that searches call incomplete.
+//! keeps them. Those of other senders leave a gap.
 
 use crate::Archive;
 use crate::frame::{self, Frame, JournalKind, Received, Version};

@@ -3,8 +3,8 @@
 //! It holds IDs, times and counts, but no records, so every region may have it. Nodes compare their
 //! holdings by day of creation, because only the newest and the oldest days usually change.
 //!
-//! A segment's *origin* is the node that received its records. A segment is *lost* if it was once
-//! listed, no node holds it now, and retention on its origin has not deleted it.
+//! A segment is *lost* if it was once listed, no node holds it now, and retention on its origin has
+//! not deleted it.
 
 use crate::segment::SegmentInfo;
 use domain::Timestamp;

@@ -1,7 +1,7 @@
 //! The actors that work on the stored files: sealing and retention, copies, and deferred analysis.
 //!
-//! Sealing converts a closed journal to a Parquet segment. Under overload, records of low priority
-//! are only stored (*deferred*), and are analyzed later (*catch-up*).
+//! Under overload, records of low priority are only stored (*deferred*), and are analyzed later
+//! (*catch-up*).
 
 use crate::Archive;
 use crate::catalog::{Catalog, Entry, SEALING};

@@ -1,8 +1,7 @@
 //! The requests of the archive's service.
 //!
 //! The node that coordinates a search has each node *scan* some segments. A scan's *goal* lists its
-//! outputs, such as events or counts, and its *collector* holds their values so far. A *backtest*
-//! tries a rule on the archived events.
+//! outputs, such as events or counts, and its *collector* holds their values so far.
 
 use crate::frame::Frame;
 use crate::inventory::{Day, Page};

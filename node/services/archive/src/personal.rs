@@ -1,8 +1,7 @@
 //! Finds and erases a subject's records in this node's archive.
 //!
-//! A *subject* is the person or host that a privacy request names, and an *erasure* of it *covers*
-//! the records that mention it. New records are in *journals*, which must be closed and become
-//! segments before they can be rewritten.
+//! New records are in journals, which must be closed and become segments before they can be
+//! rewritten.
 
 use crate::catalog::{Deletion, SEALING};
 use crate::segment::filter::RowFilter;

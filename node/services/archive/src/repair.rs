@@ -1,9 +1,7 @@
 //! Keeps two copies of every segment. The only holder of one asks another node to fetch it, whether
 //! the segment is new or its other copy was lost.
 //!
-//! Each round starts with a *survey*, which asks all members for their segments and updates the
-//! *inventory* of who has which. A segment's *origin* is the node that received its records. A
-//! `Mutant` is a deliberate bug that only tests switch on.
+//! Each round starts with a survey, which updates the inventory.
 
 use crate::catalog::Entry;
 use crate::inventory::Summary;

@@ -4,8 +4,7 @@
 //! A key column holds a commonly searched field, and every segment has it. A `Group` is a Parquet
 //! row group. Lists of its rows always ascend, because raw records are read front to back.
 //!
-//! The *goal* lists the search's outputs, and `found` collects this thread's part of the result.
-//! The *census* records which fields the parsed events have, for hints about the query.
+//! `found` collects this thread's part of the result.
 
 mod cells;
 mod census;

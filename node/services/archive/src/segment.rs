@@ -1,9 +1,9 @@
 //! The Parquet format of a segment. `docs/reference/search.md` describes it for other tools.
 //!
-//! A segment is made from a *journal*, the append-only file of new records, in which each *frame*
-//! holds one byte range of a source. Retries repeat ranges. A row has the raw record, its commonly
-//! searched fields as *key* columns, and either the encoded `event` or a `schema` that says how to
-//! parse the record again. Version 2 adds columns for the other [`fields`].
+//! A segment is made from a journal, in which each frame holds one byte range of a source. Retries
+//! repeat ranges. A row has the raw record, its commonly searched fields as *key* columns, and
+//! either the encoded `event` or a `schema` that says how to parse the record again. Version 2 adds
+//! columns for the other [`fields`].
 //!
 //! Row groups follow each other in time. Within one, version 2 puts similar rows together.
 

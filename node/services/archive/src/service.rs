@@ -1,9 +1,7 @@
 //! Serves the requests of operators and of other nodes.
 //!
 //! Work that may outlast a request is a *job*, which the caller starts and then polls: a search, a
-//! *backtest* of a rule on past events, a *scan* (one node's part of either) or the copying of a
-//! segment. New records are in *journals*, which are closed and then *sealed* into segments. An
-//! *erasure* deletes a person's data from them.
+//! backtest, a scan or the copying of a segment.
 
 use crate::Archive;
 use crate::catalog::Entry;

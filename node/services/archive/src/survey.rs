@@ -1,7 +1,4 @@
 //! Keeps the [`Inventory`] current: asks all members for their segments, and answers them.
-//!
-//! The inventory says which node holds which segment, and which segments are *lost* because no node
-//! has them any more. A segment's *origin* is the node that received its records.
 
 use crate::inventory::{Day, Holder, Inventory, Page, SegmentState, Summary};
 use crate::message::{ArchiveRequest, ArchiveResponse, Losses};

@@ -1,8 +1,7 @@
 //! Uploads segments to the bucket.
 //!
-//! A segment's *origin*, the node that received its records, splits it into *parts*, one for each
-//! site, log and day. Their keys follow from their rows, so an upload that is repeated after a
-//! failure or a crash replaces the same objects.
+//! A segment's origin splits it into parts, one for each site, log and day. Their keys follow from
+//! their rows, so an upload that is repeated after a failure or a crash replaces the same objects.
 //!
 //! An encrypted segment stays *whole*, outside the partitions: it would make the queries of SQL
 //! engines fail, and the keys of its parts would reveal their sites and logs. An export can be

@@ -1,8 +1,8 @@
 //! The actor that appends to the journals. Requests that arrive during a sync share the next one.
 //!
-//! While this actor is *stalled*, it queues the records of senders that cannot retry. The catalog
-//! tracks them as *unwritten*. Records that are never written become a *gap*, which searches
-//! report. The *gap marker* keeps it in a file's name, which works even on a full disk.
+//! While this actor is stalled, it queues the records of senders that cannot retry. The catalog
+//! tracks them as *unwritten*. Records that are never written become a gap. The gap marker keeps it
+//! in a file's name, which works even on a full disk.
 
 use crate::Archive;
 use crate::frame::{Frame, JournalKind};

@@ -1,9 +1,8 @@
 //! The actor that turns the load and the forecasts into metrics, alerts and a pause in training.
 //!
-//! A critical window is a period for which unusually many events, attacks or findings are forecast.
 //! The seasonal naive forecast, which repeats the past, is the baseline for accuracy.
 //!
-//! An `Outlook` is the forecast of one series, and a `Prospect` adds its measured accuracy.
+//! A `Prospect` adds the measured accuracy to an `Outlook`.
 
 use crate::outlook::{Prospect, series_name};
 use crate::sizing::{Trend, nodes_needed};

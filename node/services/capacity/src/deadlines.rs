@@ -1,7 +1,4 @@
 //! The actor that warns before an incident misses a response target.
-//!
-//! A *response target* is the time within which an incident should reach a *milestone*, such as
-//! being acknowledged.
 
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;

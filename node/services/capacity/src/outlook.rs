@@ -1,10 +1,8 @@
 //! Decides what follows from the forecast of one of the cluster's totals.
 //!
-//! A critical window is a period for which unusually high values are forecast. Only a forecast that
-//! beats the seasonal naive one, which repeats the past, is acted on.
+//! Only a forecast that beats the seasonal naive one, which repeats the past, is acted on.
 //!
-//! An *outlook* is a series of hourly counts with its forecast, and its *skill* is the error of
-//! past forecasts next to that of the naive one.
+//! An outlook's *skill* is the error of past forecasts next to that of the naive one.
 
 use domain::{Severity, Timestamp};
 use forecast::skill::Skill;

@@ -1,7 +1,7 @@
 //! Fetches the audit logs of cloud services, such as Microsoft 365 and Okta.
 //!
-//! A *collector* reads one account at one *service*, which has one or more *logs*. Its settings are
-//! a private document of the cluster, and it runs as an actor on the node that owns its site.
+//! A collector reads one account at one *service*, which has one or more *logs*. Its settings are a
+//! private document of the cluster, and it runs as an actor on the node that owns its site.
 //!
 //! Services deliver records late, out of order and twice. The reader therefore reads each
 //! period several times, and the journal remembers which records have been delivered.

@@ -1,8 +1,9 @@
 //! The vault of one node: its keys, its recorded state and the migration of its files. All methods
 //! block.
 //!
-//! The *scope* says which files are encrypted (*sealed*), and the *generation* rises with each key
-//! rotation. A file is *stale* until it has been rewritten under the current ones.
+//! The *scope* says which files are encrypted (*sealed*): whatever may hold a secret, or
+//! everything. The *generation* rises with each key rotation. A file is *stale* until it has been
+//! rewritten under the current ones.
 
 use crate::Error;
 use crate::adapters::files::{self, check_space, if_found};

@@ -1,8 +1,4 @@
 //! The actor that follows the cluster's vault flags, and the requests of operators.
-//!
-//! The *vault* encrypts, or *seals*, a node's files at rest. One flag in the control log sets the
-//! *scope*: whatever may hold a secret, or everything. Another sets the *generation*, which rises
-//! with each key rotation. The *provider* operates the cluster, and acts outside any named tenant.
 
 use crate::local::{NodeVault, TenantFiles};
 use actors::behavior::{Behavior, Context, Handled};

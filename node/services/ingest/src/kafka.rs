@@ -1,8 +1,7 @@
 //! Ingests records from Kafka topics.
 //!
-//! Each partition is a stream in the ledger, which records the byte ranges that have been analyzed.
-//! Its offsets are stored in the cluster instead of a consumer group, because only there can they
-//! be committed together with the findings.
+//! Each partition is a stream in the ledger. Its offsets are stored in the cluster instead of a
+//! consumer group, because only there can they be committed together with the findings.
 //!
 //! The poller calls `poll` repeatedly. After each such *round*, it stores the cursors and waits for
 //! the returned time. The `sink` has records analyzed, and reports problems to operators.

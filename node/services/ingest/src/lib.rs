@@ -1,8 +1,9 @@
 //! Receives logs at a node: syslog, NetFlow and HTTP requests that senders push, and the NATS
 //! streams, Kafka topics and S3 buckets that the node reads.
 //!
-//! Each request gets a position in a stream, so that a retry is analyzed only once. Parsing and
-//! routing are left to `datapath`, and the HTTP routes to `api`. Start with [`gateway`].
+//! Each request gets a *position*, a byte offset in a stream, so that a retry is analyzed only
+//! once. Parsing and routing are left to `datapath`, and the HTTP routes to `api`. Start with
+//! [`gateway`].
 
 pub mod adapters;
 mod config_error;

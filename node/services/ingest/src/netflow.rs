@@ -2,9 +2,6 @@
 //!
 //! UDP has no backpressure. Each listener therefore decodes all the time, so that it misses no
 //! template, and counts the flows for which its queue has no room.
-//!
-//! A *template* describes the layout of an exporter's later records. A *position* is the byte
-//! offset at which a batch is analyzed, and by which its retry is recognized.
 
 use crate::adapters::udp::DatagramSocket;
 use crate::config_error::InputConfigError;

@@ -5,8 +5,7 @@
 //! The checkpoint therefore only says where to resume, and may lag behind without causing repeats.
 //! For the same reason, two nodes may briefly read at once after the first checkpoint.
 //!
-//! One node, the *reader*, polls at a time. Its claim and the checkpoint are *registers*: small
-//! values that are replicated to a majority of the nodes.
+//! One node, the *reader*, polls at a time. Its claim and the checkpoint are registers.
 
 use crate::gateway::{self, ARCHIVE_RETRY_DELAY, Gateway, IngestPosition, PushRequest};
 use actors::behavior::{Behavior, Context, Handled};

@@ -3,8 +3,8 @@
 //! Keys are not ordered by arrival, so the bucket is listed and read in the order of upload times.
 //! Each version of an object is a stream of the ledger.
 //!
-//! The *ledger* lists the analyzed byte ranges of each stream, so reading an object twice counts
-//! nothing twice. The *checkpoint* only spares the next reader most of those downloads.
+//! Reading an object twice therefore counts nothing twice. The checkpoint only spares the next
+//! reader most of those downloads.
 //!
 //! The poller calls `poll` repeatedly. After each call, it stores the checkpoint and waits for the
 //! returned time. The `sink` has records analyzed, and reports problems to operators.

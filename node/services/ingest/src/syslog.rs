@@ -4,7 +4,7 @@
 //! while it is full, so that backpressure leaves unsent records with the senders.
 //!
 //! Connections put *chunks* of whole messages into that queue, and the actor joins them into
-//! batches. Each batch is analyzed at a *position*, a byte offset by which a retry is recognized.
+//! batches. Each batch is analyzed at a position, by which a retry is recognized.
 
 mod datagrams;
 mod framing;

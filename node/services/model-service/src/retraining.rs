@@ -4,9 +4,6 @@
 //!
 //! A cycle has no effect until it completes. If its node is lost, the cycle is due again at the
 //! next *trainer*, which is whichever node owns the first shared workload.
-//!
-//! A *cycle* trains a candidate bundle and compares it with the current one. A *sample* holds
-//! feature rows of one event class and day.
 
 pub mod cluster_state;
 pub mod federation;

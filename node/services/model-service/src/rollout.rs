@@ -13,8 +13,7 @@
 //!
 //! The only code on the event path counts and samples verdicts. A full queue drops samples.
 //!
-//! *Documents* are the other cluster-wide files, such as rules and notification channels. The
-//! content of all three is stored and transferred as *blobs*, named by their hash.
+//! Bundles, playbooks and documents are all stored and transferred as blobs.
 
 mod blobs;
 mod cacao;

@@ -1,7 +1,6 @@
 //! Decides which message about an alert a channel is due.
 //!
-//! An alert is a condition other than an attack, such as a silent log source. It can recur, and
-//! each occurrence gets one message when it opens and one when it closes.
+//! An alert can recur, and each occurrence gets one message when it opens and one when it closes.
 //!
 //! An occurrence is presented as a finding, so that it can use the formats and the delivery state
 //! of findings. A channel keeps one [`DeliveryEntry`] per alert, for its last message: `at` is when

@@ -1,8 +1,7 @@
 //! The actor of one notification channel. It runs on every node, and delivers on one at a time.
 //!
-//! A channel is a configured destination for notifications. Its delivery state records what it has
-//! received about each finding. The delivering node is its sender, and replicates that state so
-//! that a successor continues where it stopped.
+//! The delivering node is the channel's *sender*, and replicates its delivery state so that a
+//! successor continues where it stopped.
 
 use super::config::ChannelConfig;
 use super::delivery::{DeliveryLoop, send_test};

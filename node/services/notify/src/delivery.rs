@@ -1,12 +1,12 @@
 //! The delivery loop of one channel: find undelivered changes, send them and record them. It runs
 //! on one node at a time.
 //!
-//! A channel is a configured destination. A human channel gets one notice per incident, a machine
-//! channel every change of a finding, and a risk channel the risk levels of entities. A consumer
-//! fetches its own messages. Alerts, which report conditions other than attacks, go out first.
+//! A human channel gets one notice per incident, a machine channel every change of a finding, and a
+//! risk channel the risk levels of entities. A consumer fetches its own messages. Alerts go out
+//! first.
 //!
-//! There is no queue. Each round scans the findings for differences from the delivery state, which
-//! records what the channel has received. That state is replicated, so another node can take over.
+//! There is no queue. Each *round* scans the findings for differences from the delivery state. That
+//! state is replicated, so another node can take over.
 //!
 //! If the destination fails, the round ends and the loop backs off. If it rejects one message, that
 //! message is held: it stays pending while the others are sent.

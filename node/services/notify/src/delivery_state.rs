@@ -1,10 +1,8 @@
 //! The state of each finding as last delivered to a channel. Comparing it with the current findings
 //! yields the pending notifications, so no queue grows while a channel is down.
 //!
-//! A channel is a configured destination for notifications. Victims, risk levels and alerts are
-//! tracked in the same map, under made-up finding IDs. A lead is the finding that identifies an
-//! incident in messages to people. A finding is overtaken if new evidence has overridden an
-//! analyst's decision about it.
+//! Victims, risk levels and alerts are tracked in the same map, under made-up finding IDs. A
+//! finding is overtaken if new evidence has overridden an analyst's decision about it.
 
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;

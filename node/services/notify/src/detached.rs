@@ -1,4 +1,4 @@
-//! Delivery while a region is *detached*: cut off from the quorum.
+//! Delivery while a region is detached.
 //!
 //! A channel's sender holds a lease, which no node of such a region can get. One of them, the
 //! region's *delegate*, therefore delivers too, and marks its messages. Each side records what it

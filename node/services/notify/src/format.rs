@@ -1,6 +1,4 @@
 //! The line formats of machine channels.
-//!
-//! A *machine channel* is a notification channel whose receiver is a program, such as a SIEM.
 
 use super::change::FindingUpdate;
 use super::{cef, ecs, leef};

@@ -1,7 +1,7 @@
 //! Applies a channel's or a stream's filter to incidents.
 //!
 //! The severity is the incident's own, after escalation. Classes and names select an incident if
-//! one of its findings has them. A finding's *filing* holds its searchable names and its context.
+//! one of its findings has them.
 
 use crate::filter::{ChannelFilter, matches_entity};
 use cluster::replication::{ReplicatedFinding, Replication};

@@ -1,7 +1,7 @@
 //! The actor that keeps one channel actor running for each committed channel.
 //!
 //! A notification channel is *committed* once the control log has the hash of its configuration.
-//! Each node fetches the configuration itself, a *document*, separately.
+//! Each node fetches that document separately.
 
 use super::channel_actor::{ChannelActor, test};
 use super::limits::SCAN_INTERVAL;

@@ -1,9 +1,8 @@
 //! The state that the service and the channel actors share: channel configurations, statuses and
 //! replicated delivery state.
 //!
-//! A channel is a configured destination for notifications. Its delivery state records what it has
-//! received about each finding. One node at a time, the sender, delivers to it. The others keep a
-//! copy of that state, so that they can take over.
+//! One node at a time, the sender, delivers to a channel. The others keep a copy of its delivery
+//! state, so that they can take over.
 
 use super::alerts::Alert;
 use super::change::FindingUpdate;

@@ -5,8 +5,8 @@
 //! rejected message stays pending until it is rejected [`MAX_STRIKES`] times directly after the
 //! service accepted another message.
 //!
-//! A *round* is one pass of the channel's delivery loop over its pending messages. The loop reports
-//! each outcome with `accept` or `reject`, and then calls `end_round`.
+//! The channel's delivery loop reports each outcome with `accept` or `reject`, and then calls
+//! `end_round`.
 
 use super::limits::{INITIAL_BACKOFF, MAX_BACKOFF};
 use domain::FindingId;

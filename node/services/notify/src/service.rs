@@ -1,11 +1,9 @@
 //! Serves requests from operators and peers.
 //!
-//! A channel is a configured destination for notifications. Its delivery state records what it has
-//! received about each finding. Operators inspect and test channels, and peers exchange delivery
-//! state.
+//! Operators inspect and test channels, and peers exchange delivery state.
 //!
-//! One node, the channel's *sender*, delivers to it. Its configuration is a *document*, a file that
-//! the cluster shares, and `DocumentOwner::prepare` runs before a new version is committed.
+//! A channel's configuration is a document, and `DocumentOwner::prepare` runs before a new version
+//! is committed.
 
 use super::config::ChannelConfig;
 use super::delivery::incident_notices::NotifiedSeverities;

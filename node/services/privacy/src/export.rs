@@ -1,12 +1,12 @@
 //! Collects a subject's data on one node, as lines of JSON.
 //!
-//! A subject is the person or host that a privacy request names. Its data is whatever an erasure of
-//! it would cover, so an `Erasures` with only that subject serves as the filter.
+//! A subject's data is whatever an erasure of it would cover, so an `Erasures` with only that
+//! subject serves as the filter.
 //!
-//! An *erasure* deletes a subject's data, and *covers* a record that names the subject. A *profile*
-//! is the state that detection has learned about an entity. It is stored under *keys*, which are
-//! hashes of the name, some of them combined with a *product* such as `aws`. Hashes cannot be
-//! searched for a name, so a subject lists the keys that it may have, up to a fixed number.
+//! A *profile* is the state that detection has learned about an entity. It is stored under *keys*,
+//! which are hashes of the name, some of them combined with a *product* such as `aws`. Hashes
+//! cannot be searched for a name, so a subject lists the keys that it may have, up to a fixed
+//! number.
 
 use crate::node_data::{NodeData, Result, covers_sample};
 use crate::times::parse_time;

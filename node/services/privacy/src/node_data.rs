@@ -1,8 +1,7 @@
 //! The stores of one node that hold personal data, and the sweeps over them.
 //!
-//! An *erasure* deletes the data of a *subject*, a person or host, and *covers* whatever names it.
-//! A *legal hold* forbids deletion. A *sweep* removes covered or expired data that is already
-//! stored. The *delivery log* lists the notifications that were sent.
+//! A *sweep* removes covered or expired data that is already stored. The *delivery log* lists the
+//! notifications that were sent.
 
 use crate::adapters::outputs;
 use crate::retention::RetentionConfig;

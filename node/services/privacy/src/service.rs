@@ -1,8 +1,7 @@
 //! The actor that applies erasures and retention, and the requests of operators.
 //!
-//! An *erasure* deletes the data of a *subject*, a person or host, and a legal *hold* forbids
-//! deletion. Both are in the control log, under one version. They apply in two steps: *filters*
-//! keep erased data from being written again, and a *sweep* deletes what is already stored.
+//! Erasures and legal holds are in the control log, under one version. They apply in two steps:
+//! filters keep erased data from being written again, and a sweep deletes what is already stored.
 
 use crate::export::Preview;
 use crate::node_data::{NodeData, Result};

@@ -1,9 +1,9 @@
 //! Starts playbooks automatically for new findings, as the site has configured.
 //!
-//! A run is one execution of a playbook, a workflow that responds to an attack. Each automatic rule
-//! pairs a filter on findings with a playbook. Only the node that holds the lease for a finding's
-//! ID starts its runs. Their IDs derive from the finding and the rule, so seeing a finding again
-//! starts nothing. In a region that is cut off, a delegate takes the place of the lease holders.
+//! Each automatic rule pairs a filter on findings with a playbook. Only the node that holds the
+//! lease for a finding's ID starts its runs. Their IDs derive from the finding and the rule, so
+//! seeing a finding again starts nothing. In a region that is cut off, a delegate takes the place
+//! of the lease holders.
 
 use super::cache::ActivePlaybook;
 use super::config::{AutomaticRule, BEST, DEFAULT_MIN_SUCCESS};

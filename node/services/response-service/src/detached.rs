@@ -1,4 +1,4 @@
-//! Runs pre-approved playbooks in a *detached* region, one that is cut off from the quorum.
+//! Runs pre-approved playbooks in a detached region.
 //!
 //! The region has no leases and cannot commit to the control log. One node, its *delegate*, applies
 //! the automatic rules that are marked `detached`, and saves their runs to a spool on its own disk.

@@ -1,4 +1,4 @@
-//! The actor that drives a run, one execution of a playbook, while this node owns it.
+//! The actor that drives a run while this node owns it.
 //!
 //! A run is a state machine that turns inputs into effects: perform an action, undo one, ask a user
 //! or wake up later. Each step loads the run from the control log, applies one input, commits the

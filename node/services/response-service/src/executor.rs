@@ -1,8 +1,7 @@
 //! Executes and undoes action requests by performing their actuators' I/O.
 //!
-//! An actuator is an external system that a playbook can change, such as a firewall. The `response`
-//! crate has a state machine for each, which asks for one program or HTTP call at a time. This
-//! module makes the call and feeds the reply back.
+//! The `response` crate has a state machine for each actuator, which asks for one program or HTTP
+//! call at a time. This module makes the call and feeds the reply back.
 
 use super::protection::Lookup;
 use super::{POLL_INTERVAL, ResponseService};

@@ -1,9 +1,8 @@
 //! What users did with a run: their answers, which are stored, and its rollback, which is derived
 //! from the state machine.
 //!
-//! A run is one execution of a playbook, a workflow that responds to an attack. A rollback undoes
-//! its actions in reverse order. A user requests one by *stopping* the run, even a finished one.
-//! The outcome then lists as `left` the actions whose effects may remain.
+//! A rollback undoes the run's actions in reverse order. A user requests one by *stopping* the run,
+//! even a finished one. The outcome then lists as `left` the actions whose effects may remain.
 
 use super::message::{AnswerRequest, RunDecision, RunEffectSummary, RunUndo, UndoStatus};
 use super::stored::StoredRun;

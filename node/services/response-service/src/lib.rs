@@ -1,8 +1,7 @@
 //! Runs playbooks for findings and incidents, using the state machines of the `response` crate.
 //!
-//! A playbook is a workflow that responds to an attack, and a run is one execution of it. A run
-//! performs actions, such as blocking an address, through actuators: the firewalls, identity
-//! providers and other external systems that the response configuration names.
+//! A run performs actions, such as blocking an address, through the actuators that the response
+//! configuration names.
 //!
 //! A run's state is stored in the control log. Its ID hashes to a workload, and the node that holds
 //! that workload's lease owns the run. The owner commits the run's progress before each action

@@ -1,8 +1,8 @@
 //! Previews a playbook by running its state machine with every action succeeding.
 //!
-//! A *run* is one execution of a playbook. It performs no I/O: each input yields *effects*, such as
-//! an action to execute or a question for a user. The preview lists these, and what the safety
-//! policy would forbid. `plan` stands in for the user's name.
+//! A run performs no I/O: each input yields effects, such as an action to execute or a question for
+//! a user. The preview lists these, and what the safety policy would forbid. `plan` stands in for
+//! the user's name.
 
 use super::ResponseService;
 use super::message::{PlaybookPlan, StartRunRequest};

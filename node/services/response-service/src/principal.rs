@@ -1,8 +1,8 @@
 //! Supplies a playbook's `__principal__`: the full name of the account that acted in a finding.
 //!
-//! A replicated finding lacks that name. It is read from the finding's *examples*, a few events
-//! that are stored on the nodes that analyzed them. If those leave a doubt, its *matches* decide:
-//! all of its events, with longer records.
+//! A replicated finding lacks that name. It is read from the finding's examples, which are stored
+//! on the nodes that analyzed them. If those leave a doubt, its matches decide: all of its events,
+//! with longer records.
 
 use super::ResponseService;
 use cluster::replication::ReplicatedFinding;

@@ -1,8 +1,7 @@
 //! Formats a run's questions for users and interprets their answers.
 //!
-//! A run is one execution of a playbook, a workflow that responds to an attack. It asks a question
-//! when it cannot continue without a person, for example for an approval, or because the outcome of
-//! an action is unknown.
+//! A run asks a question when it cannot continue without a person, for example for an approval, or
+//! because the outcome of an action is unknown.
 
 use super::ResponseService;
 use super::message::{AnswerKind, AnswerRequest, RunQuestion};

@@ -1,8 +1,7 @@
 //! Handles user requests about runs. Any node can serve them.
 //!
-//! A run is one execution of a playbook, a workflow that responds to an attack. A request changes
-//! only the run's state in the control log. The node that owns the run notices the change and
-//! performs the resulting actions.
+//! A request changes only the run's state in the control log. The node that owns the run notices
+//! the change and performs the resulting actions.
 
 use super::graph::{graph, step_summary};
 use super::message::{AnswerRequest, PlaybookRequest, PlaybookResponse, RunDetail, RunSummary};

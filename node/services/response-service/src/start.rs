@@ -1,7 +1,7 @@
 //! Creates a run from a playbook and a finding.
 //!
-//! A run is one execution of a playbook, a workflow that responds to an attack. Starting it only
-//! commits its first state to the control log, where the node that owns it picks it up.
+//! Starting a run only commits its first state to the control log, where the node that owns it
+//! picks it up.
 
 use super::ResponseService;
 use super::automatic::AUTOMATIC_INITIATOR;

@@ -1,8 +1,7 @@
 //! The state of a run in the control log. Updates use compare-and-swap on the run's version.
 //!
-//! A run is one execution of a playbook, a workflow that responds to an attack. The log holds a
-//! limited number of runs, so new ones displace finished ones. A finished run therefore also
-//! records when its effects, such as a blocked address, expire.
+//! The log holds a limited number of runs, so new ones displace finished ones. A finished run
+//! therefore also records when its effects, such as a blocked address, expire.
 
 pub(crate) mod outcome;
 #[cfg(test)]

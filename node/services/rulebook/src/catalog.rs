@@ -1,10 +1,9 @@
 //! All rules of one version of the [`RuleStore`]. Checks changes and tests records, for which it
 //! compiles only the rules involved.
 //!
-//! A *correlation* is a Sigma rule that counts the matches of other rules, and a *filter* excludes
-//! records from the rules that it names. A *source* is a named set of added rules. The catalog
-//! never changes: a change yields the new content of the cluster's *document*, the replicated file
-//! of the store, which the caller commits. A *backtest* runs a rule over archived events.
+//! A *filter* excludes records from the rules that it names. A *source* is a named set of added
+//! rules. The catalog never changes: a change yields the new content of the cluster's document,
+//! which the caller commits.
 
 use super::documents::{key, normalize, split};
 use super::explanation::{MatchSummary, Mismatch};

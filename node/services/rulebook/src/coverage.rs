@@ -1,7 +1,6 @@
 //! The ATT&CK techniques that the enabled rules can detect in the logs that arrive.
 //!
-//! A *correlation* is a Sigma rule that counts the matches of other rules. A *building block* is a
-//! rule that only feeds correlations, and so detects nothing by itself.
+//! A *building block* is a rule that only feeds correlations, and so detects nothing by itself.
 
 use super::catalog::RuleCatalog;
 use super::rule::Rule;

@@ -1,10 +1,6 @@
 //! The actor of an edge node that exchanges findings and settings with the cluster.
 //!
-//! The cluster answers a report with its *manifest*, which lists the rules, models and settings
-//! that it uses. *Mirroring* makes the edge node use the same ones.
-//!
-//! The *outbox* tracks which findings have yet to be delivered. *Pacing* sets the size of the next
-//! report, which shrinks on a line that is too slow.
+//! The cluster answers a report with its manifest, which the edge node mirrors.
 
 use crate::ApiClient;
 use crate::mirror::Mirror;

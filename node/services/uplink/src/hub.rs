@@ -1,8 +1,8 @@
 //! The cluster's side: stores the reports of edge nodes, and serves rules and models to them.
 //!
-//! The *manifest* lists the documents and the bundle that edge nodes should use. A *receipt*
-//! answers a report, and includes the manifest if the edge node's is outdated. A finding's *record*
-//! is its replicated summary, and its *evidence* the details and examples in this node's store.
+//! A *receipt* answers a report, and includes the manifest if the edge node's is outdated. A
+//! finding's *record* is its replicated summary, and its *evidence* the details and examples in
+//! this node's store.
 
 use crate::protocol::{EdgeHealth, Manifest, Receipt, Report, ReportedFinding};
 use crate::status::{self, EdgeState, EdgeStatus, LastReport, status_flag};

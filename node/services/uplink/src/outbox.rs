@@ -1,10 +1,8 @@
 //! Selects the findings that the cluster does not have yet.
 //!
-//! An edge node analyzes its own logs and reports the findings to a cluster. Its *replica*, the
-//! durable set of its findings, serves as the queue. Only the record of what was delivered is in
-//! memory. After a restart everything is sent again, which changes nothing in the cluster.
-//!
-//! A *filing* holds the names by which a finding is grouped and searched, and is sent with it.
+//! The edge node's replica serves as the queue. Each finding is sent with its filing. Only the
+//! record of what was delivered is in memory. After a restart everything is sent again, which
+//! changes nothing in the cluster.
 
 use crate::protocol::{self, MAX_REPORT_BYTES, REPORT_BYTES, ReportedFinding};
 use cluster::replication::Replication;

@@ -1,8 +1,5 @@
 //! N1: a break-in ends in an open incident and a notification, although an analyst has closed the
 //! guessing before it, possibly on the other side of a partition.
-//!
-//! A *scenario* is a simulated user: `operate` runs repeatedly amid faults, and `outcome` is polled
-//! after them until it succeeds.
 
 use super::context::{Context, Scenario};
 use super::log::{Log, Logon};

@@ -3,9 +3,6 @@
 //!
 //! Every region has a firewall, is attacked in turn, and has approved the same playbook for the
 //! case of a cut. All firewalls stay reachable from everywhere, so that a stray block would show.
-//!
-//! A *scenario* is a simulated user: `operate` runs repeatedly amid faults, and `outcome` is polled
-//! after them until it succeeds.
 
 mod ledger;
 

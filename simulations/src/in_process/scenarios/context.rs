@@ -1,6 +1,4 @@
 //! The interface of a scenario, and its means to reach the cluster and the journal.
-//!
-//! A *scenario* exercises one feature of a simulated cluster while faults are injected.
 
 use crate::http;
 use crate::in_process::environment::{SetupError, api_address};

@@ -1,7 +1,6 @@
 //! G1: each attack that an edge node has acknowledged becomes a finding of the cluster.
 //!
-//! A *scenario* is a simulated user: `operate` runs repeatedly amid faults, and `outcome` is polled
-//! after them until it succeeds. Each operation logs password guessing from an attacker's address.
+//! Each operation logs password guessing from an attacker's address.
 
 use super::context::{Context, Scenario};
 use super::log::{Log, Logon};

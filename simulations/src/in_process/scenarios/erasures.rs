@@ -1,8 +1,5 @@
 //! V1: once all nodes report an erasure as complete, no search or finding shows the name again,
 //! even if the old log is sent once more.
-//!
-//! An *erasure* is an order to delete a person's data. A *scenario* is a simulated user: `operate`
-//! runs repeatedly amid faults, and `outcome` is polled after them until it succeeds.
 
 use super::context::{Context, Scenario, pick};
 use super::log::{Log, Logon};

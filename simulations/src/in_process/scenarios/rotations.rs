@@ -1,8 +1,7 @@
 //! V2: key rotations complete, although the power fails while files are being rewritten. The world
 //! [inspects](crate::in_process::inspection) each disk whenever its node ends.
 //!
-//! V2 is the invariant's ID, and the keys are those of encryption at rest. `operate` is called at a
-//! fixed rate while faults occur. Afterwards, `outcome` is polled until it succeeds.
+//! The keys are those of encryption at rest.
 
 use super::context::{Context, Scenario, pick};
 use super::log::{Log, Logon};

@@ -1,8 +1,4 @@
 //! S1: a search returns each acknowledged record once, or names a gap that covers its time.
-//!
-//! A *gap* is a period for which a search reports that records may be missing. A *scenario* is a
-//! simulated user: `operate` runs repeatedly amid faults, and `outcome` is polled after them until
-//! it succeeds.
 
 use super::context::{Context, PAGE, Scenario};
 use super::log::{Log, Logon};

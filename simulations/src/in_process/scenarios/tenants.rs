@@ -1,8 +1,5 @@
 //! Q1 and Q2: a tenant that sends far more than its quota neither reads nor starves the default
 //! tenant.
-//!
-//! A *scenario* is a simulated user: `operate` runs repeatedly amid faults, and `outcome` is polled
-//! after them until it succeeds.
 
 use super::context::{Context, PAGE, Scenario};
 use super::log::{Log, Logon};

@@ -1,6 +1,4 @@
 //! Tests events against a search. This part of the work does not depend on their order.
-//!
-//! The *census* notes which of the query's fields occur in events, for hints about unknown ones.
 
 use domain::{Event, EventBatch, Timestamp};
 use enrichment::ContextTables;

@@ -1,6 +1,6 @@
 //! Locates the schema columns that identify the account and those compared with its history.
 //!
-//! The categories of the group `Identity` say who logged on, where, how and when.
+//! The categories of the group `Identity` are a logon's account, place, method and time.
 
 use crate::schema::{ACCOUNT, FeatureGroup, HABITS, HOUR, RISK, Schema, WEEKDAY};
 

@@ -1,7 +1,7 @@
 //! Keeps the catalog of the cluster's current rules, so that only a change builds it again.
 //!
-//! Users' rules are in a *document*, a file that the cluster shares. The control log holds only its
-//! version and hash, and the content is downloaded from a node.
+//! Users' rules are in a document. The control log holds only its version and hash, and the content
+//! is downloaded from a node.
 
 use crate::{ClusterClient, Error};
 use coordination::control_log::Document;

@@ -1,8 +1,8 @@
 //! Splunk's HTTP Event Collector (HEC).
 //!
-//! A client wraps each event in an *envelope*, such as `{"time":1767600000,"event":"…"}`. If it
-//! names a *channel*, an ID of its own choice, the response has an `ackId`, by which the client
-//! later asks whether the events are durable.
+//! A client wraps each event in an envelope, such as `{"time":1767600000,"event":"…"}`. If it names
+//! a *channel*, an ID of its own choice, the response has an `ackId`, by which the client later
+//! asks whether the events are durable.
 
 use crate::SharedState;
 use crate::body::read_body;

@@ -1,6 +1,4 @@
 //! Chooses the steps and the lanes of an attack's picture.
-//!
-//! A step is a rule match or a model alert. A lane is the horizontal line of one host or account.
 
 use domain::entity::Entity;
 use domain::timeline::Step;

@@ -1,8 +1,7 @@
 //! The findings section, with the evidence for each finding: detector votes, feature contributions,
 //! the raw record and model versions.
 //!
-//! An *example* is an event that is stored with its finding. A detector's *ballot* is its score, or
-//! the reason why it has none. A *tail* of 3 means that one benign event in 1,000 scores as high.
+//! A detector's *ballot* is its score, or the reason why it has none.
 
 use super::Column::{Left, Right};
 use super::incidents::{anchor, technique};

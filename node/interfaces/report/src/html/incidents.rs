@@ -1,8 +1,8 @@
 //! Incident cards: attackers, targets, time range, volume and the recommended action.
 //!
 //! The cards are part of a run's static HTML report. `visible` escapes control characters in text
-//! from logs. A finding's *examples* are its stored events, and its *outline* is the list of its
-//! distinct steps, from which the picture of the attack is drawn.
+//! from logs. The picture of the attack is drawn from a finding's *outline*, the list of its
+//! distinct steps.
 
 use crate::attack_picture::attack_picture;
 use crate::graphics::badge;

@@ -1,8 +1,7 @@
 //! Inline plots for table cells: a share, a tail score against its threshold, and a value against
 //! its baseline. The same information is available as text for screen readers.
 //!
-//! A tail score of 3 means that one benign event in 1,000 scores as high. A baseline holds the 5th,
-//! 50th and 95th percentile of a feature among benign events.
+//! A baseline holds the 5th, 50th and 95th percentile of a feature among benign events.
 
 use super::coordinate;
 use crate::graphics::BaselinePlot;

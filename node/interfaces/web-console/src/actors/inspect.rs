@@ -1,8 +1,8 @@
 //! The actor details panel: mailbox statistics, reported state, failures and commands.
 //!
-//! An actor, which the page calls a *component*, has a path such as `node/detection/shard[0]`. It
-//! is *restartable* if its supervisor can restart it while the node keeps running, and *stoppable*
-//! if the node can do without it. A *suspended* actor queues its messages.
+//! An actor has a path such as `node/detection/shard[0]`. It is *restartable* if its supervisor can
+//! restart it while the node keeps running, and *stoppable* if the node can do without it. A
+//! *suspended* actor queues its messages.
 
 use super::{NodeActor, diagnose, display_path};
 use crate::PageRequest;

@@ -1,6 +1,6 @@
 //! What an incident involves: names, ATT&CK techniques, related incidents and its findings.
 //!
-//! The names come from each finding's filing, which holds the terms by which it is searched.
+//! The names come from each finding's filing.
 //!
 //! A `Case` is the incident as one page shows it, and its `opened` is the finding that the URL
 //! names, if any. `Evidence` is a stored event of a finding. `visible` sanitizes text from logs.

@@ -1,8 +1,8 @@
 //! Loads the evidence and the history of incidents, so that a slow node does not hold up a page.
 //!
 //! Each load runs in its own task. A page waits for it only briefly, and a later live update shows
-//! the result. *Examples* are the events stored with a finding, *explanations* are the models'
-//! reasons for them, and *steps* are the events in the attack's picture and story.
+//! the result. *Explanations* are the models' reasons for a finding's examples, and *steps* are the
+//! events in the attack's picture and story.
 
 use crate::Console;
 use crate::finding_cache::FindingSnapshot;

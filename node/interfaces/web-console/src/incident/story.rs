@@ -1,8 +1,6 @@
 //! The attack and its evidence: the story, the most severe event, the rules and the raw records.
 //!
-//! The evidence consists of *examples*: the few events that are stored with each finding. A
-//! *signature* is the rule of another product's IDS alert. `case.opened` is the finding that the
-//! URL names, if any.
+//! A *signature* is the rule of another product's IDS alert.
 
 use super::loading::Loaded;
 use super::picture::{export_links, missing_nodes, searches};

@@ -1,6 +1,6 @@
 //! The form and the results of a search over the archive, and the result of a backtest.
 //!
-//! A *backtest* tries a rule on the archived events, and counts its matches as *hits*.
+//! A backtest counts its matches as *hits*.
 
 mod casework;
 mod fields;

@@ -1,8 +1,7 @@
 //! Renders the explanation of a verdict: model votes, matched rules and distinguishing features.
 //!
 //! A *contribution* is one feature's share of a score, with its value in the event and its
-//! *baseline*: the 5th, 50th and 95th percentile among benign events. A *dossier* holds the models'
-//! detailed reasons for one verdict.
+//! *baseline*: the 5th, 50th and 95th percentile among benign events.
 
 use crate::widgets::{bar, severity_tag, url_encode};
 use domain::{Ballot, Contribution, Example, RuleHit};

@@ -1,7 +1,4 @@
 //! SVG charts of hourly counts and their forecasts.
-//!
-//! An *outlook* is a series of hourly counts with its forecast, if it has one. A *critical window*
-//! is a run of forecast hours that may have unusually high counts.
 
 use crate::widgets::short_time;
 use domain::Timestamp;

@@ -1,7 +1,7 @@
 //! The files of the archive's directory. Each is named after a segment, with an extension.
 //!
-//! A *journal* collects records in appended *frames* until it becomes a segment. In this file,
-//! *sealed* means encrypted. The `sealed` module reads both plain and encrypted files.
+//! In this file, *sealed* means encrypted. The `sealed` module reads both plain and encrypted
+//! files.
 
 use bytes::Bytes;
 use host::sealed::{self, Content, LogWriter, Reader};

@@ -1,8 +1,7 @@
 //! Applies erasures to the segments. Searches skip the covered rows until a segment is rewritten.
 //!
-//! An *erasure* deletes a person's or host's data, and *covers* the rows that name it. Each segment
-//! remembers the digest of the erasures against which it was `checked`, so a new erasure makes it
-//! due again. A *journal* holds new records, and must be closed and *sealed* into a segment first.
+//! Each segment remembers the digest of the erasures against which it was `checked`, so a new
+//! erasure makes it due again. A journal must be closed and sealed into a segment first.
 
 use super::{Catalog, Entry, Result, State, reason};
 use crate::adapters::files::CHECKED;

@@ -1,8 +1,7 @@
 //! Appends to journals, recovers them after a restart, and seals them.
 //!
-//! Sealing converts a journal to a Parquet segment. One journal of each kind may be open. That
-//! for deferred records is *pending* until they are analyzed, which an empty file marks. A *frame*
-//! is the unit of appending, and the *vault* holds the keys with which files are encrypted.
+//! One journal of each kind may be open. That for deferred records is *pending* until they are
+//! analyzed, which an empty file marks.
 
 use super::{Catalog, Entry, Result, reason};
 use crate::adapters::files::{JOURNAL, PENDING, SEGMENT};

@@ -1,8 +1,7 @@
 //! Opens segments for reading, and presents journals in the same format.
 //!
-//! A *journal* is the append-only file of new records, in checksummed *frames*. It is later
-//! *sealed* into a segment with the same ID. Searches read only Parquet, so a journal is converted
-//! in memory, and the result is cached for the next search.
+//! Searches read only Parquet, so a journal is converted in memory, and the result is cached for
+//! the next search.
 
 use super::{Catalog, Result, reason};
 use crate::frame;

@@ -1,6 +1,6 @@
 //! Tracks which segments the bucket lacks, or holds in an outdated form.
 //!
-//! The bucket stores a segment as *parts*, whose paths follow from their rows. An erasure or a new
+//! The bucket stores a segment as parts, whose paths follow from their rows. An erasure or a new
 //! parser changes those rows, so the old paths are noted in a file until the next upload. Every
 //! holder of the segment does that, so the loss of one disk leaves no outdated part behind.
 

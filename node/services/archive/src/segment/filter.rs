@@ -1,7 +1,4 @@
 //! Finds the rows that an erasure covers, and writes a segment without them.
-//!
-//! An *erasure* deletes a person's or host's data up to a certain time, and *covers* the rows that
-//! name it. A `Group` is a Parquet row group, and its *key* columns hold commonly searched fields.
 
 use super::dictionary::Dictionary;
 use super::read::{self, Group, Result};

@@ -3,9 +3,9 @@
 //! Parsing them during a search would not do: an unparsed record has the time of its arrival, so a
 //! search of its true time would not even open the segment.
 //!
-//! A row's *keys* are its commonly searched fields, such as the product, so changed keys show that
-//! a parser has understood more. A *rejected* row could not be parsed at all on arrival. A *table*
-//! is a log such as CSV, whose rows need its header line. A parser may *mask* sensitive fields.
+//! Changed key columns, such as the product, show that a parser has understood more. A *rejected*
+//! row could not be parsed at all on arrival. A *table* is a log such as CSV, whose rows need its
+//! header line. A parser may *mask* sensitive fields.
 
 use super::read::{self, Group, Result};
 use super::{CLASS_KEY, Medium, PRODUCT_KEY, Record, SegmentInfo, Version, write_records};

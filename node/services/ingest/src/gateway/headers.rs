@@ -1,8 +1,8 @@
 //! Shares the Zeek and CSV headers of each source between requests, restarts and nodes.
 //!
 //! A header names the columns of the records after it, which may arrive in a later request. Each
-//! source's headers are in one *register*, a small value that is replicated to the other nodes.
-//! Registers are read by prefix, so reading a full name gives a list of at most one value.
+//! source's headers are in one register. Registers are read by prefix, so reading a full name gives
+//! a list of at most one value.
 
 use datapath::receiver::semaphores::Semaphores;
 use datapath::recovery::registers::{Error, Registers, WaitFor};

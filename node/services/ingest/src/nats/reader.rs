@@ -1,7 +1,7 @@
 //! Reads one stream, and analyzes each message once although NATS delivers at least once.
 //!
 //! A *position* is a byte offset in one of the data path's streams, which are distinct from the
-//! NATS stream. A *register* is a small value that is replicated to a majority of the nodes.
+//! NATS stream.
 //!
 //! Before a batch is analyzed, its position and its messages are stored in a register. A node that
 //! receives a redelivery finds the batch there, and sends all of it again at the same position,

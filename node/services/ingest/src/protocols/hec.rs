@@ -1,6 +1,6 @@
 //! The bodies and acknowledgement IDs of Splunk's HTTP Event Collector.
 //!
-//! A body is a series of *envelopes* such as `{"host": "web1", "event": "a log line"}`, with or
+//! A body is a series of envelopes such as `{"host": "web1", "event": "a log line"}`, with or
 //! without white space between them, or a JSON array of them.
 
 use super::{TooManyRecords, join_lines};

@@ -1,7 +1,6 @@
 //! Stores a node's training samples, one file each. A corrupt or lost file only costs its rows.
 //!
-//! A *sample* holds feature rows of one event class and day. The files are *sealed*: encrypted if
-//! the node encrypts its data at rest.
+//! The files are encrypted if the node encrypts its data at rest.
 
 use host::files::Error;
 use host::sealed::{self, Content};

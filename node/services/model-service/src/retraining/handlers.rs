@@ -1,8 +1,6 @@
 //! Handles retraining requests from users and other nodes.
 //!
-//! Each node keeps *samples* of the events that it scores, and one node, the *trainer*, runs
-//! training *cycles* on those of all. In *federated* mode, samples stay in their region. *Insights*
-//! describe how well the current models fit the samples, including any drift.
+//! *Insights* describe how well the current models fit the samples, including any drift.
 
 use super::cluster_state::LearningState;
 use super::message::{LearningRequest, LearningStatus, ModelInsights, ScoreRequest, ScoreResponse};

@@ -1,8 +1,8 @@
 //! Collects the inputs of a training cycle: samples from other nodes, findings, labels and the
 //! current models.
 //!
-//! A *cycle* trains a candidate bundle on *samples* of recent events. The *suspects* are the
-//! entities and times of findings, whose events must not be learned as normal.
+//! The *suspects* are the entities and times of findings, whose events must not be learned as
+//! normal.
 
 use super::Retraining;
 use super::cluster_state::LearningState;

@@ -1,9 +1,8 @@
 //! Simulates a month of synthetic traffic through detection and retraining, on one thread and
 //! without a cluster. A better bundle takes effect from the next hour.
 //!
-//! This shows how false findings develop as the network changes. A *cycle* is one attempt to train
-//! a better bundle. The generator marks attack records with their *campaign*, but the log omits
-//! that, so they are recognized by their timestamps.
+//! This shows how false findings develop as the network changes. The generator marks attack records
+//! with their *campaign*, but the log omits that, so they are recognized by their timestamps.
 
 use detection::engine::{Engine, ProcessedBatch};
 use detection::processor::{ShardVerdict, VerdictProcessor};

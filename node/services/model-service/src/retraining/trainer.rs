@@ -3,8 +3,7 @@
 //! Each tick starts a review, which checks whether a cycle is due. The next tick is scheduled only
 //! after the review and its cycle have ended.
 //!
-//! A *cycle* is one attempt to train a better bundle. The trainer is the node that holds the lease
-//! on the first shared workload. Enough new labels from analysts are one reason for a cycle.
+//! Enough new labels from analysts are one reason for a cycle.
 
 use super::Retraining;
 use super::cluster_state::LearningState;

@@ -1,9 +1,7 @@
 //! Decides whether a training cycle is due, and runs it.
 //!
-//! A *cycle* trains a candidate bundle on samples of recent events, and registers it if it is
-//! better. One node, the *trainer*, runs them all. A *federated* cycle leaves the samples in their
-//! regions. In the mode `Pinned`, a better bundle is not rolled out, and in `Paused`, cycles run
-//! only on request.
+//! In the mode `Pinned`, a better bundle is not rolled out, and in `Paused`, cycles run only on
+//! request.
 
 use super::cluster_state::{
     CycleRecord, LearningMode, LearningState, is_from_cycle, record_commands,

@@ -1,6 +1,6 @@
 //! Serves content-addressed blobs to peers in chunks, and pulls them from peers.
 //!
-//! A *blob* is the content of a model bundle, playbook or document, named by its BLAKE3 hash.
+//! Blobs are named by their BLAKE3 hash.
 
 use super::limits::{
     CHUNK_BYTES, CHUNK_TIMEOUT, MAX_CONCURRENT_READS, PROBE_FANOUT, PROBE_TIMEOUT,

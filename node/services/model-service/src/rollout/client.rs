@@ -1,8 +1,7 @@
 //! The client for bundle, playbook and document requests.
 //!
-//! A *document* is a named file that all nodes share, such as the rules. All three kinds of content
-//! are uploaded in chunks first, and a second request then puts the upload to use. Nodes
-//! store the content as a *blob* under its hash.
+//! All three kinds of content are uploaded in chunks first, and a second request then puts the
+//! upload to use.
 
 use super::Rollout;
 use super::limits::{CHUNK_BYTES, PUT_DOCUMENT_TIMEOUT};

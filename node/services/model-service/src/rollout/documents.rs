@@ -1,9 +1,8 @@
 //! Resolves the document hashes in the control log to local files, and reloads the rules and
 //! indicators. Notification channels and responses are configured in the same way.
 //!
-//! A *document* is a cluster-wide file. The control log has its name and hash, nodes copy its
-//! compressed content from each other as a *blob*, and each unpacks it into a file. A *private*
-//! document holds secrets.
+//! The control log has each document's name and hash, nodes copy its compressed content from each
+//! other as a blob, and each unpacks it into a file. A *private* document holds secrets.
 
 use super::blobs::BlobPeer;
 use super::limits::MAX_BUNDLE_BYTES;

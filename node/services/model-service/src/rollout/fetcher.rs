@@ -1,8 +1,5 @@
 //! Fetches the bundles, playbooks and documents that the control log references, from the local
 //! store or else from a peer. They are tested before use.
-//!
-//! *Documents* are cluster-wide files such as rules. The content of all three is stored as *blobs*,
-//! named by their hash.
 
 use super::blobs::BlobPeer;
 use super::limits::{MAX_BUNDLE_BYTES, MAX_PLAYBOOK_BYTES, RETRY_DELAY};

@@ -1,8 +1,8 @@
 //! Applies the rollout state in the control log: switches to the active bundle from the next batch
 //! on, runs bundles in shadow mode, and reports readiness and measurements.
 //!
-//! A trial compares a bundle with the one that it replaces, on a sample of live events. It runs in
-//! the shadow stage, while one region uses the bundle as a canary, and after activation.
+//! A *trial* compares a bundle with the one that it replaces, on a sample of live events. It runs
+//! in the shadow stage, while one region uses the bundle as a canary, and after activation.
 
 use super::limits::{
     EVIDENCE_MILESTONES, MAX_TRIALS, REPORT_INTERVAL, REPORT_TIMEOUT, RETRY_DELAY,

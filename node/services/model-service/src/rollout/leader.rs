@@ -1,9 +1,7 @@
 //! The rollout controller. On the leader, it collects the nodes' measurements and proposes the next
 //! stage of each bundle.
 //!
-//! The stages are *shadow* (scored without effect), *canary* (used in one region) and *active*. In
-//! each, nodes compare the bundle with the one that it replaces, which is its *trial*. On every
-//! node, this actor also runs the *follower* tasks, which fetch bundles and take those
+//! On every node, this actor also runs the *follower* tasks, which fetch bundles and take those
 //! measurements.
 
 use super::limits::{MAX_REPORT_AGE, MAX_TRIALS, STEP_INTERVAL};

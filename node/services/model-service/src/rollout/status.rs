@@ -1,8 +1,7 @@
 //! Builds a node's rollout status for operators.
 //!
-//! A *rollout* moves a model bundle through stages: shadow (scored without effect), canary (used in
-//! one region) and active. In these it is *on trial*. Its *evidence* is the text recorded with each
-//! stage change, and with each node's report that it is ready to use the bundle.
+//! A bundle's *evidence* is the text recorded with each stage change, and with each node's report
+//! that it is ready to use the bundle.
 
 use super::message::{BundleView, LocalBundleState, PlaybookView, RolloutStatus};
 use super::{BundleState, RolloutCore, lock};

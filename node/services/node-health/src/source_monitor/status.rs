@@ -1,7 +1,7 @@
 //! The status of the sources, as the API and the console show it.
 //!
-//! A sender is the API key, listener or stream through which hosts' records arrive. A source has a
-//! rhythm, and with it a threshold for silence, once it has sent often enough to be expected again.
+//! A source has a rhythm, and with it a threshold for silence, once it has sent often enough to be
+//! expected again.
 
 use super::table::{Reports, SourceTable};
 use datapath::receiver::accounting::{RecordCounts, is_unrecognized};

@@ -1,7 +1,6 @@
 //! Stores the channels' delivery state, the delivery log and the alerts in the data directory.
 //!
 //! A channel's *state* tracks its deliveries, and the *log* lists the attempts for operators.
-//! The functions of `sealed` access files that may be encrypted at rest.
 
 use crate::alerts::Alert;
 use crate::delivery_state::{self, DeliveryState, DeliveryUpdate};

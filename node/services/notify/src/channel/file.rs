@@ -1,7 +1,7 @@
 //! Delivers to a file in the sending node's data directory, for log collectors.
 //!
-//! A *machine* channel delivers findings to a program, in batches. It performs no I/O itself: the
-//! sender calls `step`, sends the returned payload, and calls it again with the responses so far.
+//! The channel performs no I/O itself: the sender calls `step`, sends the returned payload, and
+//! calls it again with the responses so far.
 
 use crate::change::FindingUpdate;
 use crate::format::OutputFormat;

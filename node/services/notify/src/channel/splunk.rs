@@ -1,8 +1,7 @@
 //! Delivers to Splunk through its HTTP Event Collector.
 //!
-//! A *machine* channel delivers findings to a program, in batches. It only builds requests and
-//! judges responses. A refused batch is not retried, so an error that an operator can fix in the
-//! configuration is turned into a retry.
+//! This module only builds requests and judges responses. A refused batch is not retried, so an
+//! error that an operator can fix in the configuration is turned into a retry.
 //!
 //! If the token has *indexer acknowledgement* enabled, the collector's response carries an `ackId`.
 //! The batch then counts as delivered only once a query for that ID says that it is indexed. IDs

@@ -1,8 +1,8 @@
-//! Delivers the messages about alerts, which are conditions other than attacks, such as a silent
-//! log source. They have their own rate limit and backoff, so that they cannot hold up findings.
+//! Delivers the messages about alerts. They have their own rate limit and backoff, so that they
+//! cannot hold up findings.
 //!
-//! A *human* channel, such as chat or mail, gets rate-limited *notices*, and a *machine* channel,
-//! such as a SIEM, gets events. A notice's *marks* are the entries that record it as delivered.
+//! A human channel, such as chat or mail, gets rate-limited notices, and a machine channel, such as
+//! a SIEM, gets events.
 
 use super::{DeliveryLoop, RateWindow, RoundFailure, backoff, new_client};
 use crate::alert_messages::AlertMessage;

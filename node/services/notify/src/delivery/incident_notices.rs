@@ -1,9 +1,8 @@
 //! Delivers one notice per incident to a channel that people read.
 //!
-//! A notice's lead is the finding that identifies its incident across messages, and its marks are
-//! the entries that record it as delivered. Incidents over the rate limit share one summary.
+//! Incidents over the rate limit share one summary.
 //!
-//! A notice that the service rejects is *held* for a retry after a backoff, and does not count
+//! A notice that the service rejects is held for a retry after a backoff, and does not count
 //! against a round being drained. It is dropped if it keeps failing while others are accepted.
 
 use super::{DeliveryLoop, RoundFailure, RoundResult};

@@ -1,7 +1,6 @@
 //! Delivers the changes of risk levels. The delivery state holds the last level of each entity.
 //!
-//! A channel's delivery loop runs in *rounds*, each of which sends what has changed. A change that
-//! the receiver rejects is *held* for a later round, until it is accepted or dropped.
+//! A change that the receiver rejects is held for a later round, until it is accepted or dropped.
 
 use super::{DeliveryLoop, RoundFailure, RoundResult};
 use crate::delivery_state::{DeliveryEntry, FindingState, risk_key};

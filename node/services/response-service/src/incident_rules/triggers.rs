@@ -2,7 +2,7 @@
 //!
 //! An incident's own entity is often the victim, so a playbook never gets it as such. It gets each
 //! entity that one of the incident's findings *implicates*: an attacker, or a host or account that
-//! has acted for one. A finding's *filing* holds further names and facts about it.
+//! has acted for one.
 
 use crate::ResponseService;
 use crate::config::{AutomaticRule, Error};

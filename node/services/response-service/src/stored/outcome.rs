@@ -1,7 +1,7 @@
 //! Encodes the outcome of a run as one line for the control log.
 //!
-//! Playbook selection estimates success rates and durations from these lines. A run's *case*
-//! describes its finding, and its *attempts* are the actions that may have sent a request.
+//! Playbook selection estimates success rates and durations from these lines. A run's *attempts*
+//! are the actions that may have sent a request.
 
 use super::{RunMetadata, StoredRun};
 use domain::{FindingClass, Text, Timestamp};

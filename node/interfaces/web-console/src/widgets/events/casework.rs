@@ -1,6 +1,4 @@
 //! The forms that carry the results of a search into an incident.
-//!
-//! To *pin* an event is to attach a copy of it to an incident's history.
 
 use super::url;
 use formatting::{truncate, visible};
