@@ -188,6 +188,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ),
     ("base64", &["activities", "response", "rules"], "encoded commands, and values of rules"),
     ("csv", &["indicators", "enrichment"], "quoted cells of tables"),
+    ("psl", &["features"], "registered domains, from a list that is compiled in"),
     ("maxminddb", &["enrichment"], "GeoIP databases, read from bytes"),
     (
         "ipnet",

@@ -236,3 +236,29 @@ fn scanner_that_rotates_through_an_ipv6_network_is_one_scan() {
     assert_eq!(detect(&connections("SF", |n| (5, n + 1)), &[]), [""; 0]);
     assert_eq!(detect(&connections("S0", |n| (n + 1, 443)), &[]), [""; 0]);
 }
+
+/// Returns a Zeek log in which one host looks up each of the names.
+fn lookups(names: impl Iterator<Item = String>, kind: &str, answer: &str) -> String {
+    let record = |(number, name): (u32, String)| {
+        let record = json!({
+            "ts": 1_767_600_000 + number / 2, "uid": format!("C{number}"), "proto": "udp",
+            "id.orig_h": "10.0.0.5", "id.orig_p": 40_000 + number,
+            "id.resp_h": "10.0.0.53", "id.resp_p": 53,
+            "query": name, "qtype_name": kind, "rcode_name": answer,
+        });
+        format!("{record}\n")
+    };
+    (0..).zip(names).map(record).collect()
+}
+
+#[test]
+fn short_domain_is_not_taken_for_a_public_suffix() {
+    let mut rng = domain::entropy::Rng::new(1);
+    let mut data = || format!("{:016x}", rng.next_u64());
+    let tunnel = (0..600).map(|_| format!("{}{}{}.abc.io", data(), data(), data()));
+    let printers = (0..60).map(|number| format!("printer{number}.abc.de"));
+
+    let title = ["Host 10.0.0.5: DNS tunneling: data encoded in subdomains"];
+    assert_eq!(detect(&lookups(tunnel, "TXT", "NOERROR"), &[]), title);
+    assert_eq!(detect(&lookups(printers, "A", "NXDOMAIN"), &[]), [""; 0]);
+}

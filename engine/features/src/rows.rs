@@ -111,20 +111,37 @@ pub fn entropy(text: &str) -> f32 {
     sum
 }
 
-/// Returns the registered domain: the last two labels, or three under a short second-level domain
-/// such as `co.uk`. This approximates the public suffix list.
+/// Returns the name that was bought from a registry: the public suffix and one more label.
+///
+/// Suffixes that companies list for their customers, such as `duckdns.org`, count as one domain.
+/// Otherwise every random name of a tunnel under such a suffix would be a domain of its own.
 pub fn registered_domain(name: &str) -> &str {
     let name = name.trim_end_matches('.');
-    let mut dots = name.rmatch_indices('.').map(|(index, _)| index);
-    let (Some(last), Some(second)) = (dots.next(), dots.next()) else { return name };
+    let suffix_start = name.len() - registry_suffix_len(name);
+    let Some(rest) = name[..suffix_start].strip_suffix('.') else { return name };
+    rest.rfind('.').map_or(name, |dot| &name[dot + 1..])
+}
 
-    // The lengths include the dot before each label.
-    let is_short_label = last - second <= 4;
-    let is_country_code = name.len() - last == 3;
-    if is_short_label && is_country_code {
-        return dots.next().map_or(name, |third| &name[third + 1..]);
+/// Returns the length of the longest suffix that a registry operates.
+fn registry_suffix_len(name: &str) -> usize {
+    // The list is in lower case, and resolvers randomize the case of their queries.
+    let name = name.to_ascii_lowercase();
+    // Nobody registers the octets of a reverse lookup, so they all share `in-addr.arpa`.
+    if name.ends_with(".arpa") {
+        return "arpa".len();
     }
-    &name[second + 1..]
+
+    let mut name = name.as_bytes();
+    while let Some(suffix) = psl::suffix(name) {
+        let text = suffix.as_bytes();
+        match (suffix.typ(), text.iter().position(|byte| *byte == b'.')) {
+            (Some(psl::Type::Private), Some(dot)) => {
+                name = &name[name.len() - text.len() + dot + 1..]
+            }
+            _ => return text.len(),
+        }
+    }
+    0
 }
 
 /// Returns `true` if a label looks like encoded data: human-chosen ones are short, with few digits.
@@ -394,6 +411,16 @@ mod tests {
             ("localhost", "localhost"),
             ("", ""),
             ("x.example.io", "example.io"),
+            ("data.abc.io", "abc.io"),
+            ("printer7.abc.de", "abc.de"),
+            ("WWW.Shop.Co.UK", "Shop.Co.UK"),
+            ("www.uni.school.nz", "uni.school.nz"),
+            ("data.mine.duckdns.org", "duckdns.org"),
+            ("a.b.compute.amazonaws.com", "amazonaws.com"),
+            ("4.3.2.10.in-addr.arpa", "in-addr.arpa"),
+            ("db.lab.corp", "lab.corp"),
+            ("co.uk", "co.uk"),
+            ("a..é", ".é"),
         ] {
             assert_eq!(registered_domain(name), domain, "{name}");
         }
