@@ -180,6 +180,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ),
     ("crdts", &["coordination", "incidents"], "registers; its maps and sets hold hash maps"),
     ("compact_str", &["domain"], "short texts of events without an allocation each"),
+    ("encoding_rs", &["domain"], "text that is not UTF-8"),
     ("serde_bytes", &["search"], "copies the encoded fields of a row at once"),
     (
         "serde_json",

@@ -35,6 +35,7 @@ mod status;
 pub mod targets;
 pub mod technique;
 pub mod terms;
+pub mod text;
 pub mod time;
 pub mod timeline;
 pub mod verdict;

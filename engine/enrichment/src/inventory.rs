@@ -102,24 +102,6 @@ fn parse_header(header: &StringRecord) -> Result<(Subject, Vec<Column>), String>
     Ok((subject, columns))
 }
 
-/// Decodes UTF-8, UTF-16 with a byte order mark, or else Latin-1.
-fn decode(bytes: &[u8]) -> String {
-    let utf16 = |rest: &[u8], unit: fn([u8; 2]) -> u16| {
-        let (pairs, _) = rest.as_chunks::<2>();
-        let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
-        String::from_utf16_lossy(&units)
-    };
-
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        [0xef, 0xbb, 0xbf, rest @ ..] | rest => match str::from_utf8(rest) {
-            Ok(text) => text.to_owned(),
-            Err(_) => rest.iter().copied().map(char::from).collect(),
-        },
-    }
-}
-
 /// Returns whether a line before the header is a comment or Excel's hint at the delimiter.
 fn is_preamble(line: &str) -> bool {
     line.trim().is_empty() || line.starts_with('#') || line.trim_matches('"').starts_with("sep=")
@@ -150,7 +132,7 @@ fn read_records(text: &str) -> impl Iterator<Item = StringRecord> {
 
 /// Parses a table. An error names the first line that cannot be used.
 pub fn parse(bytes: &[u8]) -> Result<(TableSummary, Assets), Error> {
-    let text = decode(bytes).replace("\r\n", "\n").replace('\r', "\n") + "\n" + END;
+    let text = domain::text::decode(bytes).replace("\r\n", "\n").replace('\r', "\n") + "\n" + END;
     if text.contains('\0') {
         return Err(Error::Binary);
     }
@@ -355,6 +337,11 @@ mod tests {
         ] {
             assert_eq!(lookup(&[file], "DB1", false), "db1|Jürgen");
         }
+    }
+
+    #[test]
+    fn table_from_excel_has_the_same_names_as_a_log() {
+        assert_eq!(lookup(&[b"host,owner\r\ndb1,\x8aimon\r\n"], "db1", false), "db1|Šimon");
     }
 
     #[test]

@@ -211,7 +211,7 @@ fn read_declared_line(record: &[u8], ctx: &mut ParseContext<'_>) -> Option<Resul
     if matches!(record.trim_ascii_start(), [b'{' | b'#', ..]) {
         return None;
     }
-    declared::read_line(&crate::table::text(record), ctx)
+    declared::read_line(&domain::text::decode(record), ctx)
 }
 
 /// Treats an unparsed line that starts with `#` as a comment.

@@ -16,7 +16,7 @@ use crate::journal_file::JournalFile;
 use crate::login_records::LoginRecords;
 use crate::packing::{Encoding, Packing, SNIFF_BYTES, encoding, sniff};
 use crate::tar::Tar;
-use crate::text::{CrToLf, Utf16Reader, WithoutZeros, has_cr_line_endings};
+use crate::text::{CrToLf, Transcoder, WithoutZeros, has_cr_line_endings};
 use crate::utmp::Layout;
 use crate::zip::Zip;
 use members::Members;
@@ -305,8 +305,8 @@ fn open_text(
     let bytes = Cursor::new(head).chain(source);
     let text: ByteStream = match found {
         Encoding::Bytes => Box::new(WithoutZeros::new(bytes, diagnostics.clone())),
-        utf16 => {
-            let utf8 = Utf16Reader::new(bytes, utf16, diagnostics.clone());
+        Encoding::Utf16(order) => {
+            let utf8 = Transcoder::new(bytes, order, diagnostics.clone());
             Box::new(WithoutZeros::new(utf8, diagnostics.clone()))
         }
     };

@@ -1,6 +1,7 @@
 //! Detects the container format and text encoding of a source from its first bytes.
 
 use crate::utmp::Layout;
+use encoding_rs::{UTF_8, UTF_16BE, UTF_16LE};
 
 /// The number of bytes inspected, which covers tar's magic number at offset 257.
 pub const SNIFF_BYTES: usize = 512;
@@ -138,7 +139,7 @@ pub fn sniff(head: &[u8]) -> Result<Packing, UnsupportedFormat> {
 
     Ok(match encoding(head)? {
         Encoding::Bytes => Packing::Plain,
-        Encoding::Utf16Le | Encoding::Utf16Be => Packing::Utf16,
+        Encoding::Utf16(_) => Packing::Utf16,
     })
 }
 
@@ -147,18 +148,8 @@ pub fn sniff(head: &[u8]) -> Result<Packing, UnsupportedFormat> {
 pub(crate) enum Encoding {
     /// A byte-oriented encoding. UTF-8 is validated later.
     Bytes,
-    Utf16Le,
-    Utf16Be,
-}
-
-impl Encoding {
-    /// Decodes two bytes as a UTF-16 code unit.
-    pub(crate) const fn unit(self, pair: [u8; 2]) -> u16 {
-        match self {
-            Self::Utf16Be => u16::from_be_bytes(pair),
-            _ => u16::from_le_bytes(pair),
-        }
-    }
+    /// UTF-16 in one of its byte orders.
+    Utf16(&'static encoding_rs::Encoding),
 }
 
 /// Detects the encoding of unpacked bytes, or rejects them as binary.
@@ -166,19 +157,18 @@ impl Encoding {
 /// Zero bytes occur in logs only after a truncation while the writer continued, after a power loss,
 /// or in UTF-16. Any other file that contains them is a program, an image or a database.
 pub(crate) fn encoding(head: &[u8]) -> Result<Encoding, UnsupportedFormat> {
-    if head.starts_with(b"\xff\xfe") {
-        return Ok(Encoding::Utf16Le);
-    }
-    if head.starts_with(b"\xfe\xff") {
-        return Ok(Encoding::Utf16Be);
+    if let Some((marked, _)) = encoding_rs::Encoding::for_bom(head)
+        && marked != UTF_8
+    {
+        return Ok(Encoding::Utf16(marked));
     }
     if !head.contains(&0) {
         return Ok(Encoding::Bytes);
     }
 
-    let unmarked = [Encoding::Utf16Le, Encoding::Utf16Be];
-    if let Some(found) = unmarked.into_iter().find(|encoding| is_utf16(head, *encoding)) {
-        return Ok(found);
+    // The later parts of a file that was split have no byte order mark.
+    if let Some(order) = [UTF_16LE, UTF_16BE].into_iter().find(|order| is_utf16(head, order)) {
+        return Ok(Encoding::Utf16(order));
     }
     if is_text_with_zeros(head) { Ok(Encoding::Bytes) } else { Err(UnsupportedFormat::Binary) }
 }
@@ -201,12 +191,10 @@ fn is_text_with_zeros(head: &[u8]) -> bool {
 }
 
 /// Returns whether `head` is plausible UTF-16: mostly ASCII, without NUL or odd control characters.
-fn is_utf16(head: &[u8], encoding: Encoding) -> bool {
-    let (pairs, _) = head.as_chunks::<2>();
-    let units: Vec<u16> = pairs.iter().map(|pair| encoding.unit(*pair)).collect();
-    let ascii = units.iter().filter(|unit| **unit < 0x80).count();
-    let is_text_unit = |unit: &u16| u8::try_from(*unit).map_or(true, |b| b != 0 && !is_control(b));
-    !units.is_empty() && ascii * 2 > units.len() && units.iter().all(is_text_unit)
+fn is_utf16(head: &[u8], order: &'static encoding_rs::Encoding) -> bool {
+    let (text, _) = order.decode_without_bom_handling(head);
+    let ascii = text.bytes().filter(u8::is_ascii).count();
+    ascii * 2 > head.len() / 2 && !text.bytes().any(is_control)
 }
 
 /// Returns whether `byte` is a control character other than whitespace and terminal escapes.

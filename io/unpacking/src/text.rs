@@ -1,10 +1,8 @@
 //! Text normalization: converts UTF-16 to UTF-8, removes zero bytes and fixes CR line endings.
 
 use crate::diagnostics::{Diagnostics, TOO_MANY_ZEROS};
-use crate::packing::Encoding;
+use encoding_rs_io::{DecodeReaderBytes, DecodeReaderBytesBuilder};
 use std::io::{self, Read};
-
-const UTF16_CHUNK_BYTES: usize = 64 << 10;
 
 /// The length of a run of zero bytes that counts as a gap between records.
 const GAP_BYTES: usize = 4;
@@ -105,92 +103,25 @@ impl<R: Read> Read for CrToLf<R> {
     }
 }
 
-/// A reader that converts UTF-16 to UTF-8 and strips the BOM.
-pub(crate) struct Utf16Reader<R> {
-    inner: R,
-    encoding: Encoding,
+/// Converts text to UTF-8, strips the byte order mark, and reports invalid characters.
+pub(crate) struct Transcoder<R> {
+    inner: DecodeReaderBytes<R, Vec<u8>>,
     diagnostics: Diagnostics,
-    /// Bytes not yet decoded. Between reads, this is at most a partial character.
-    undecoded: Vec<u8>,
-    text: String,
-    consumed: usize,
-    /// Whether a character has been decoded. Only the first can be the byte order mark.
-    started: bool,
 }
 
-impl<R: Read> Utf16Reader<R> {
-    pub fn new(inner: R, encoding: Encoding, diagnostics: Diagnostics) -> Self {
-        Self {
-            inner,
-            encoding,
-            diagnostics,
-            undecoded: Vec::new(),
-            text: String::new(),
-            consumed: 0,
-            started: false,
-        }
+impl<R: Read> Transcoder<R> {
+    pub fn new(bytes: R, from: &'static encoding_rs::Encoding, diagnostics: Diagnostics) -> Self {
+        let inner = DecodeReaderBytesBuilder::new().encoding(Some(from)).build(bytes);
+        Self { inner, diagnostics }
     }
+}
 
-    /// Decodes more input. Leaves `text` empty at the end of the input.
-    fn refill(&mut self) -> io::Result<()> {
-        self.text.clear();
-        self.consumed = 0;
-
-        while self.text.is_empty() {
-            let pending = self.undecoded.len();
-            self.undecoded.resize(pending + UTF16_CHUNK_BYTES, 0);
-            let read = self.inner.read(&mut self.undecoded[pending..]);
-            self.undecoded.truncate(pending + *read.as_ref().unwrap_or(&0));
-
-            let ended = read? == 0;
-            if ended && self.undecoded.is_empty() {
-                break;
-            }
-            self.decode(ended);
-        }
-        Ok(())
-    }
-
-    /// Moves the complete characters of `undecoded` to `text`.
-    fn decode(&mut self, ended: bool) {
-        let (pairs, odd) = self.undecoded.as_chunks::<2>();
-        let mut units: Vec<u16> = pairs.iter().map(|pair| self.encoding.unit(*pair)).collect();
-
-        // The second half of a surrogate pair may arrive with the next read.
-        let is_high_surrogate = |unit: &u16| (0xd800..0xdc00).contains(unit);
-        let mut partial_bytes = odd.len();
-        if !ended && units.last().is_some_and(is_high_surrogate) {
-            units.pop();
-            partial_bytes += 2;
-        }
-
-        let mut is_invalid = ended && partial_bytes > 0;
-        for character in char::decode_utf16(units) {
-            let character = character.unwrap_or_else(|_| {
-                is_invalid = true;
-                char::REPLACEMENT_CHARACTER
-            });
-            if self.started || character != '\u{feff}' {
-                self.text.push(character);
-            }
-            self.started = true;
-        }
-        if is_invalid {
+impl<R: Read> Read for Transcoder<R> {
+    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
+        let n = self.inner.read(buf)?;
+        if memchr::memmem::find(&buf[..n], "\u{fffd}".as_bytes()).is_some() {
             self.diagnostics.broken_utf16();
         }
-
-        let decoded = self.undecoded.len() - if ended { 0 } else { partial_bytes };
-        self.undecoded.drain(..decoded);
-    }
-}
-
-impl<R: Read> Read for Utf16Reader<R> {
-    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        if self.consumed == self.text.len() {
-            self.refill()?;
-        }
-        let n = (&self.text.as_bytes()[self.consumed..]).read(buf)?;
-        self.consumed += n;
         Ok(n)
     }
 }

@@ -13,7 +13,7 @@ use crate::record::{EventDraft, Parsed};
 pub(crate) use crate::table::header::Header;
 use crate::table::names::ColumnKind;
 use crate::table::state::StateHints;
-use crate::table::{is_absent, state, text};
+use crate::table::{is_absent, state};
 use crate::zeek_slots::{Slot, ZeekLog};
 use crate::{DecoderOptions, zeek};
 use domain::event::{Body, Flow, Protocol, Value};
@@ -29,7 +29,7 @@ pub(crate) fn sniff(line: &[u8], header: Option<&Header>) -> bool {
     if line.starts_with(b"{") {
         return false;
     }
-    let text = text(line);
+    let text = domain::text::decode(line);
     header.is_some_and(|header| matches!(header.table.row(&text), Ok(Some(_))))
         || Header::from_line(&text).is_some()
         || (header.is_none() && (is_preamble(&text) || Header::lacks_time(&text)))
@@ -41,7 +41,7 @@ pub(crate) fn read(
     state: &mut Option<Arc<Header>>,
     options: &DecoderOptions,
 ) -> Result<Parsed, Error> {
-    let text = text(line);
+    let text = domain::text::decode(line);
     let error = match state {
         Some(header) => match parse_row(&text, header, options) {
             Ok(parsed) => return Ok(parsed),

@@ -12,9 +12,9 @@ use crate::declarative::{HeaderValues, Line, Parser, Record, RecordDetails, Time
 use crate::error::Error;
 use crate::json::{self, Fields};
 use crate::record::Parsed;
+use crate::table::Table;
 use crate::table::header::Header;
 use crate::table::names::ColumnKind;
-use crate::table::{Table, text};
 use crate::time::dates::{self, DateOrder, ParsedDate};
 use crate::zeek_slots::Slot;
 use domain::event::Value;
@@ -220,7 +220,7 @@ fn parse_header(line: &[u8], parsers: &Parsers) -> Option<Table> {
         return None;
     }
 
-    let line = &text(line);
+    let line = &domain::text::decode(line);
     let fits = |names: &[Text]| parsers.reads_table(names);
     Table::from_header(line, fits).or_else(|| Table::from_words(line, fits))
 }
@@ -238,7 +238,7 @@ pub(crate) fn read_row(record: &[u8], ctx: &mut ParseContext<'_>) -> Option<Resu
         return Some(Err(Error::Unknown));
     }
 
-    let line = text(record);
+    let line = domain::text::decode(record);
     let names = &header.table.names;
     let cells = header.table.row(&line).ok()??;
     // Concatenated exports repeat the header.

@@ -146,7 +146,7 @@ fn chainsaw_event(document: &Value) -> Option<&Value> {
 }
 
 pub(crate) fn read_xml(record: &[u8]) -> Result<Parsed, Error> {
-    build_event(xml::event(&xml::decode(record))?, Naming::Unknown, 0)
+    build_event(xml::event(&domain::text::decode(record))?, Naming::Unknown, 0)
 }
 
 /// Parses a record of an EVTX file, faster than [`read`] does. Returns `None` for other records.

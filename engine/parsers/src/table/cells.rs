@@ -1,31 +1,9 @@
-//! Splits table lines into cells and handles quotes, encodings, number formats and absent values.
+//! Splits table lines into cells and handles quotes, number formats and absent values.
 
 use std::borrow::Cow;
 
 /// The supported separators, most common first.
 pub(crate) const SEPARATORS: [u8; 4] = *b",;\t|";
-
-/// The characters for bytes `80` to `9f` in Windows-1252, as browsers decode them.
-const WINDOWS_1252_HIGH: [char; 32] = [
-    '€', '\u{81}', '‚', 'ƒ', '„', '…', '†', '‡', 'ˆ', '‰', 'Š', '‹', 'Œ', '\u{8d}', 'Ž', '\u{8f}',
-    '\u{90}', '‘', '’', '“', '”', '•', '–', '—', '˜', '™', 'š', '›', 'œ', '\u{9d}', 'ž', 'Ÿ',
-];
-
-/// Decodes a line as UTF-8, falling back to Windows-1252, which spreadsheets write.
-pub fn text(line: &[u8]) -> Cow<'_, str> {
-    let decode = |byte: &u8| match byte {
-        0x80..=0x9f => WINDOWS_1252_HIGH[usize::from(byte - 0x80)],
-        _ => char::from(*byte),
-    };
-    if let Ok(text) = std::str::from_utf8(line) {
-        return Cow::Borrowed(text);
-    }
-
-    // Most characters outside ASCII take two bytes.
-    let mut text = String::with_capacity(2 * line.len());
-    text.extend(line.iter().map(decode));
-    Cow::Owned(text)
-}
 
 /// An iterator over the cells of a line, trimmed and unquoted. An unclosed quote consumes the rest
 /// of the line; see [`has_open_quote`].
@@ -168,12 +146,6 @@ mod tests {
         assert_eq!(split("\"open,b"), ["open,b"]);
         assert!(has_open_quote("\"open,b") && !has_open_quote("\"a\",b"));
         assert_eq!(split(""), [""]);
-    }
-
-    #[test]
-    fn invalid_utf8_decodes_as_windows_1252() {
-        assert_eq!(text(b"Web Attack \x96 Brute Force \xe9"), "Web Attack – Brute Force é");
-        assert_eq!(text("Web Attack – é".as_bytes()), "Web Attack – é");
     }
 
     #[test]

@@ -13,7 +13,6 @@ pub(crate) mod state;
 
 pub use crate::time::dates::DateOrder;
 pub use cells::is_absent;
-pub(crate) use cells::text;
 
 use crate::error::{Error, abbreviate};
 use crate::time::dates::{self, OrderHint, ParsedDate, order_hint, parse_compact, read as date};
@@ -306,7 +305,7 @@ impl Table {
 pub fn line(bytes: &[u8]) -> Cow<'_, str> {
     let bytes = bytes.strip_suffix(b"\n").unwrap_or(bytes);
     let bytes = bytes.strip_suffix(b"\r").unwrap_or(bytes);
-    text(bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes))
+    domain::text::decode(bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes))
 }
 
 /// The number of lines searched for a header, because titles and notes may precede it.

@@ -138,15 +138,8 @@ fn real(bytes: &[u8]) -> f64 {
 }
 
 pub(super) fn utf16(bytes: &[u8]) -> String {
-    let (pairs, _) = bytes.as_chunks::<2>();
-    let units = pairs.iter().map(|pair| u16::from_le_bytes(*pair));
-
-    // Most text is ASCII, which is checked and copied many units at a time.
-    let is_ascii = units.clone().fold(0, |bits, unit| bits | unit) < 0x80;
-    if is_ascii && let Ok(text) = String::from_utf8(pairs.iter().map(|[low, _]| *low).collect()) {
-        return text;
-    }
-    char::decode_utf16(units).map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER)).collect()
+    let (units, _) = bytes.as_chunks::<2>();
+    encoding_rs::UTF_16LE.decode_without_bom_handling(units.as_flattened()).0.into_owned()
 }
 
 /// Reads a `FILETIME`: 100 ns ticks since 1601.

@@ -272,10 +272,3 @@ fn replace_forbidden(text: &str) -> Cow<'_, str> {
         text.into()
     }
 }
-
-/// Decodes a record as UTF-8, or else as Latin-1, because redirected output of `wevtutil` is in the
-/// system's code page. With another code page, distinct names at least remain distinct.
-pub(super) fn decode(record: &[u8]) -> Cow<'_, str> {
-    let latin1 = |_| record.iter().copied().map(char::from).collect();
-    std::str::from_utf8(record).map_or_else(latin1, Cow::Borrowed)
-}
