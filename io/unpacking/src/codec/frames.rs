@@ -2,10 +2,10 @@
 
 use super::{CorruptInput, Defect};
 use crate::packing::Packing;
-use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
-use ruzstd::decoding::{BlockDecodingStrategy, FrameDecoder};
 use std::io::{self, BufRead, Read};
 use xz4rust::{XzDecoder, XzError, XzNextBlockResult};
+use zstd::zstd_safe::zstd_sys::ZSTD_ErrorCode;
+use zstd::zstd_safe::{self, DCtx, InBuffer, OutBuffer};
 
 /// The maximum window size: the default limit of `zstd`, and twice the window of `xz -9`.
 const MAX_WINDOW_BYTES: usize = 128 << 20;
@@ -13,92 +13,70 @@ const MAX_WINDOW_BYTES: usize = 128 << 20;
 /// The window size of a typical stream, that of `xz -6`.
 const TYPICAL_WINDOW_BYTES: usize = 8 << 20;
 
-/// An empty last block followed by a checksum.
-const LAST_BLOCK: [u8; 7] = [1, 0, 0, 0, 0, 0, 0];
-
 /// A reader for concatenated Zstandard frames.
+///
+/// `zstd::Decoder` discards what it has written in a call that fails. This reader decodes and
+/// writes in separate calls, so that every block before a defect is returned.
 pub(crate) struct Zstd<R> {
     packed: R,
-    frame: FrameDecoder,
-    /// Whether a frame has been started, and its checksum not yet verified.
+    context: DCtx<'static>,
+    /// Whether a frame has been started, and its end not yet reached.
     in_frame: bool,
-    /// A decoding error, which is returned after the data that precedes it.
-    pending_error: Option<io::Error>,
 }
 
 impl<R: BufRead> Zstd<R> {
     pub fn new(packed: R) -> Self {
-        let mut frame = FrameDecoder::new();
-        frame.set_max_window_size(MAX_WINDOW_BYTES as u64);
-        Self { packed, frame, in_frame: false, pending_error: None }
-    }
-
-    fn decode_block(&mut self) {
-        let one = BlockDecodingStrategy::UptoBlocks(1);
-        if let Err(error) = self.frame.decode_blocks(&mut self.packed, one) {
-            self.pending_error = Some(io::Error::other(error));
-            // The decoder withholds its window until the last block, so supply an empty one to
-            // flush it. A failure is harmless, because the original error is reported.
-            let _ = self.frame.decode_blocks(&LAST_BLOCK[..], BlockDecodingStrategy::All);
-        }
-    }
-
-    /// Starts the next frame. Returns `false` if there is none.
-    fn next_frame(&mut self) -> io::Result<bool> {
-        if self.packed.fill_buf()?.is_empty() {
-            return Ok(false);
-        }
-
-        match self.frame.reset(&mut self.packed) {
-            Ok(()) => self.in_frame = true,
-            Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
-                length,
-                ..
-            })) => {
-                // A skippable frame holds metadata, and no part of the content.
-                let mut content = (&mut self.packed).take(length.into());
-                if io::copy(&mut content, &mut io::sink())? < length.into() {
-                    return Err(io::ErrorKind::UnexpectedEof.into());
-                }
-            }
-            Err(FrameDecoderError::WindowSizeTooBig { .. }) => {
-                return Err(CorruptInput::error(Packing::Zstd, Defect::WindowTooLarge));
-            }
-            Err(FrameDecoderError::DictNotProvided { .. }) => {
-                return Err(CorruptInput::error(Packing::Zstd, Defect::NeedsDictionary));
-            }
-            Err(error) => return Err(io::Error::other(error)),
-        }
-        Ok(true)
+        Self { packed, context: DCtx::create(), in_frame: false }
     }
 }
 
 impl<R: BufRead> Read for Zstd<R> {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        loop {
-            let n = self.frame.read(buf)?;
-            if n > 0 || buf.is_empty() {
-                return Ok(n);
-            }
-            if let Some(error) = self.pending_error.take() {
-                return Err(error);
-            }
-            if self.in_frame && !self.frame.is_finished() {
-                self.decode_block();
-                continue;
+        while !buf.is_empty() {
+            if self.in_frame {
+                let mut output = OutBuffer::around(&mut *buf);
+                self.in_frame =
+                    advance(&mut self.context, &mut output, &mut InBuffer::around(&[]))?;
+                if output.pos() > 0 {
+                    return Ok(output.pos());
+                }
             }
 
-            let stored = self.frame.get_checksum_from_data();
-            if self.in_frame && stored.is_some() && stored != self.frame.get_calculated_checksum() {
-                return Err(CorruptInput::damaged(Packing::Zstd));
+            let mut input = InBuffer::around(self.packed.fill_buf()?);
+            if input.src.is_empty() {
+                return if self.in_frame {
+                    Err(io::ErrorKind::UnexpectedEof.into())
+                } else {
+                    Ok(0)
+                };
             }
-
-            self.in_frame = false;
-            if !self.next_frame()? {
-                return Ok(0);
-            }
+            self.in_frame =
+                advance(&mut self.context, &mut OutBuffer::around(&mut []), &mut input)?;
+            let consumed = input.pos();
+            self.packed.consume(consumed);
         }
+        Ok(0)
     }
+}
+
+/// Runs the Zstandard decoder once, and returns whether it stopped within a frame.
+fn advance(
+    context: &mut DCtx<'_>,
+    output: &mut OutBuffer<'_, [u8]>,
+    input: &mut InBuffer<'_>,
+) -> io::Result<bool> {
+    let wanted = context.decompress_stream(output, input).map_err(|code| {
+        let is = |kind| zstd_safe::is_error_kind(code, kind);
+        let defect = if is(ZSTD_ErrorCode::ZSTD_error_frameParameter_windowTooLarge) {
+            Defect::WindowTooLarge
+        } else if is(ZSTD_ErrorCode::ZSTD_error_dictionary_wrong) {
+            Defect::NeedsDictionary
+        } else {
+            Defect::Corrupt
+        };
+        CorruptInput::error(Packing::Zstd, defect)
+    })?;
+    Ok(wanted > 0)
 }
 
 /// A reader for concatenated XZ streams.

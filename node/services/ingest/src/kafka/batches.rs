@@ -174,7 +174,7 @@ fn decompress(input: &[u8], codec: Compression) -> Result<Cow<'_, [u8]>, Error> 
         Compression::None => return Ok(input.into()),
         Compression::Snappy => return decompress_snappy(input).map(Cow::Owned),
         Compression::Gzip => Box::new(flate2::read::MultiGzDecoder::new(input)),
-        Compression::Lz4 => Box::new(lz4::Decoder::new(input).map_err(corrupt)?),
+        Compression::Lz4 => Box::new(lz4_flex::frame::FrameDecoder::new(input)),
         Compression::Zstd => Box::new(zstd::Decoder::new(input).map_err(corrupt)?),
     };
 
