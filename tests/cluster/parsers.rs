@@ -92,6 +92,21 @@ fn added_parser_makes_earlier_records_searchable() {
     assert!(admin.get("/parsers?name=shop").body.contains("(?&lt;account&gt;"));
 }
 
+#[test]
+fn custom_scoring_reads_the_records_of_an_added_parser() {
+    let cluster = crate::monitoring::start_with_models();
+    write_example(cluster.dir());
+    cluster.run("parsers add shop.yml");
+    cluster.settle();
+
+    let log = attack("203.0.113.7");
+    let body = json!({ "records": log.lines().collect::<Vec<_>>() });
+    let (status, scored) = cluster.request(0, "POST /api/ml/custom-scoring", &body);
+
+    assert_eq!((status, &scored["unread"]), (200, &json!(0)), "{scored}");
+    assert_eq!(scored["scores"].as_array().unwrap().len(), log.lines().count());
+}
+
 fn check_rule_for_added_parser(cluster: &Cluster) {
     let rule = "title: Export\nid: export\nlogsource: {product: shop}\nlevel: high\n\
                 detection: {it: {text|startswith: export}, condition: it}\n";

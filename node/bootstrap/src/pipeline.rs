@@ -176,7 +176,7 @@ impl SharedServices {
         let responses = responses(config, running, view, clock);
         let incidents = incidents(config, running, view, rules, Arc::clone(&responses), clock)?;
         let notifier = notifier(config, running, view, &incidents, clock);
-        let retraining = retraining(config, running, models, clock);
+        let retraining = retraining(config, running, models, rules, clock);
         let collectors = collectors(config, running, view);
         Ok(Self { responses, incidents, notifier, retraining, collectors })
     }
@@ -608,6 +608,7 @@ fn retraining(
     config: &NodeConfig,
     running: &RunningNode,
     host: &ModelHost,
+    rules: &Arc<ReloadableRules>,
     clock: &Arc<dyn Clock>,
 ) -> Arc<Retraining> {
     let retraining = Retraining::new(retraining::RetrainingDeps {
@@ -619,6 +620,7 @@ fn retraining(
         store: Arc::clone(&running.events),
         data: config.data.clone(),
         host: host.clone(),
+        rules: Arc::clone(rules),
         budget: config.detection.budget,
         clock: Arc::clone(clock),
     });

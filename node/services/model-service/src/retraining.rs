@@ -34,6 +34,7 @@ use learning::recent::{RecentSamples, SampleRow};
 use message::ModelInsights;
 use models::calibration::Budget;
 use new_devices::NewDeviceTracker;
+use pipeline::rules::ReloadableRules;
 use platform::task::spawn_blocking;
 use ractor::ActorProcessingErr;
 use std::path::PathBuf;
@@ -58,6 +59,8 @@ pub struct RetrainingDeps {
     pub store: Arc<Store>,
     pub data: PathBuf,
     pub host: ModelHost,
+    /// Supplies the parsers for records that users submit for scoring.
+    pub rules: Arc<ReloadableRules>,
     pub budget: Budget,
     pub clock: Arc<dyn Clock>,
 }

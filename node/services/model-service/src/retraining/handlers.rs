@@ -6,6 +6,7 @@ use super::cluster_state::LearningState;
 use super::message::{LearningRequest, LearningStatus, ModelInsights, ScoreRequest, ScoreResponse};
 use super::trainer::TrainerMessage;
 use super::{CachedInsights, Retraining, scoring};
+use actors::detection::provider::ValueProvider as _;
 use cluster::topology::Peer;
 use cluster::transport::{Caller, Permission, Principal};
 use cluster::{BoxFuture, rpc};
@@ -14,6 +15,7 @@ use domain::lock;
 use futures_util::future::join_all;
 use learning::insight::{detection_rate, insights};
 use models::bundle::Bundle;
+use parsers::DecoderOptions;
 use platform::task::spawn_blocking;
 use ractor::ActorProcessingErr as Error;
 use serde_json::to_vec;
@@ -179,8 +181,13 @@ impl Retraining {
             None => self.deps.host.current().ok_or("this node has no trained models yet")?,
         };
 
+        let parsers = self.deps.rules.current().parsers().clone();
+        let mut options = DecoderOptions { parsers, ..DecoderOptions::default() };
+        host::clock::set_reference_date(&mut options, self.deps.clock.wall());
+
         // The permit goes with the task, which runs on if the caller stops waiting.
-        let scored = spawn_blocking(move || (scoring::score(&records, &bundle, budget), permit));
+        let scored =
+            spawn_blocking(move || (scoring::score(&records, options, &bundle, budget), permit));
         let (response, _permit) = scored.await?;
         Ok(response?)
     }

@@ -16,10 +16,11 @@ const MAX_EVENTS: usize = 5_000;
 
 pub fn score(
     records: &[String],
+    options: DecoderOptions,
     bundle: &Arc<Bundle>,
     budget: Budget,
 ) -> Result<ScoreResponse, String> {
-    let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
+    let mut decoder = Decoder::new(SourceId(0), options);
     decoder.push((records.join("\n") + "\n").as_bytes());
     decoder.finish();
 
