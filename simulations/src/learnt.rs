@@ -2,7 +2,7 @@
 
 use crate::ingest;
 use domain::SourceId;
-use features::{CrossShardState, FeatureLimits, Featurizer};
+use features::SiteFeaturizer;
 use learning::{CLASS_MIN_ROWS, TrainingConfig, TrainingSample};
 use models::bundle::Bundle;
 use models::calibration::Calibrator;
@@ -23,15 +23,11 @@ fn train() -> Result<Arc<Bundle>, String> {
     decoder.push(ingest::benign_log(TRAINING_LOGINS).as_bytes());
     decoder.finish();
 
-    let mut cross_shard = CrossShardState::default();
     let mut sample = TrainingSample::default();
-    let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
+    let mut featurizer = SiteFeaturizer::default();
     while let Some(batch) = decoder.flush_batch() {
-        let batch = Arc::new(batch);
-        let context = cross_shard.observe(&batch);
-        let rows = (0..batch.events.len() as u32).collect();
         // There is no bundle to encode the features with yet, and every event is used.
-        sample.add(&featurizer.extract(&batch, rows, &context, None), |_| true);
+        sample.add(&featurizer.extract(batch, None), |_| true);
     }
 
     let origin = "logins that worked".to_owned();

@@ -1,10 +1,10 @@
-//! One shard's pipeline from events to verdicts, as direct calls. It is the baseline for the actor
-//! pipeline, and is used by tests, training and replay.
+//! The path from events to verdicts as direct calls, for callers that need no actors.
 
 use crate::ensemble::Ensemble;
+use crate::processor::ShardVerdict;
 use crate::scorers::{Scorers, score_all};
 use domain::{DetectorKind, EventBatch, Verdict};
-use features::{EventContext, FeatureBatch, FeatureLimits, Featurizer};
+use features::{FeatureBatch, SiteFeaturizer};
 use models::bundle::Bundle;
 use models::calibration::Budget;
 use rules::{CorrelationInput, EventView, PatternCache, RuleMatches, RuleSet, WindowValues};
@@ -18,34 +18,55 @@ pub struct ProcessedBatch {
     pub correlations: Vec<Option<CorrelationInput>>,
 }
 
-/// A detection shard that runs without actors.
-pub struct Engine {
-    featurizer: Featurizer,
-    scorers: Vec<Scorers>,
+impl ProcessedBatch {
+    /// Converts the results to the input of the [processor](crate::processor).
+    pub fn into_shard_verdicts(self) -> Vec<ShardVerdict> {
+        let features = Arc::new(self.features);
+        let results = (0..).zip(self.verdicts).zip(self.correlations);
+        results
+            .map(|((position, verdict), correlation)| {
+                let features = Arc::clone(&features);
+                ShardVerdict { features, position, verdict, correlation }
+            })
+            .collect()
+    }
+}
+
+/// Analyzes all events of one site on the calling thread.
+pub struct Pipeline {
+    featurizer: SiteFeaturizer,
+    judge: Judge,
+}
+
+impl Pipeline {
+    pub fn new(rules: Arc<RuleSet>, budget: Budget) -> Self {
+        Self { featurizer: SiteFeaturizer::default(), judge: Judge::new(rules, budget) }
+    }
+
+    /// Without a `bundle`, the rules decide alone.
+    pub fn process(
+        &mut self,
+        batch: impl Into<Arc<EventBatch>>,
+        bundle: Option<Arc<Bundle>>,
+    ) -> ProcessedBatch {
+        self.judge.decide(self.featurizer.extract(batch, bundle))
+    }
+}
+
+/// The stages of one shard that follow its features: rules, detectors and their vote.
+pub struct Judge {
     rules: Arc<RuleSet>,
+    scorers: Vec<Scorers>,
     ensemble: Ensemble,
 }
 
-impl Engine {
-    pub fn new(limits: FeatureLimits, rules: Arc<RuleSet>, budget: Budget) -> Self {
-        Self {
-            featurizer: Featurizer::new(limits),
-            scorers: DetectorKind::PER_EVENT.into_iter().map(Scorers::new).collect(),
-            rules,
-            ensemble: Ensemble::new(budget),
-        }
+impl Judge {
+    pub fn new(rules: Arc<RuleSet>, budget: Budget) -> Self {
+        let scorers = DetectorKind::PER_EVENT.into_iter().map(Scorers::new).collect();
+        Self { rules, scorers, ensemble: Ensemble::new(budget) }
     }
 
-    /// Analyzes the events at the indices `rows`. `contexts` has the counts across all shards for
-    /// each event of the batch. Without a `bundle`, the rules decide alone.
-    pub fn process(
-        &mut self,
-        batch: &Arc<EventBatch>,
-        rows: Vec<u32>,
-        contexts: &[EventContext],
-        bundle: Option<Arc<Bundle>>,
-    ) -> ProcessedBatch {
-        let features = self.featurizer.extract(batch, rows, contexts, bundle);
+    pub fn decide(&mut self, features: FeatureBatch) -> ProcessedBatch {
         let matches = match_rules(&self.rules, &features).into_iter();
         let (hits, correlations) = matches.map(|row| (row.hits, row.correlation)).unzip();
 

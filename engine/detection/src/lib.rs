@@ -3,7 +3,7 @@
 //!
 //! [`scorers`] run the detectors on a batch's features, [`ensemble`] combines their votes with the
 //! matching rules into verdicts, and [`processor`] aggregates those into findings in event order.
-//! Start reading at [`engine`], which runs one shard's stages sequentially. The actors call the
+//! Start reading at [`engine`], which runs the stages sequentially. The actors call the
 //! same stages from several threads.
 //!
 //! Log parsing belongs to `parsers`, the grouping of findings to `incidents`, and concurrency to

@@ -30,8 +30,10 @@ mod featurizer;
 #[cfg(test)]
 mod order_tests;
 mod packed;
+mod site_featurizer;
 mod source_windows;
 
 pub use cross_shard::{CrossShardState, EventContext};
 pub use featurizer::{ClassBlock, FeatureBatch, FeatureLimits, Featurizer};
+pub use site_featurizer::SiteFeaturizer;
 pub use table::TableLosses;

@@ -3,27 +3,18 @@
 
 use detection::engine::match_rules;
 use domain::{EventBatch, RuleHit};
-use features::{CrossShardState, FeatureLimits, Featurizer};
+use features::SiteFeaturizer;
 use rules::{Correlator, EventView, RuleSet};
-use std::sync::Arc;
-
-/// Shard count used for the entity limits, so that they match those of a single-shard node.
-const SHARDS: usize = 1;
 
 /// The state of the windows and correlations of one site.
 pub struct Replay {
-    cross_shard: CrossShardState,
-    featurizer: Featurizer,
+    featurizer: SiteFeaturizer,
     correlator: Correlator,
 }
 
 impl Replay {
     pub fn new(rules: &RuleSet) -> Self {
-        Self {
-            cross_shard: CrossShardState::default(),
-            featurizer: Featurizer::new(FeatureLimits::per_shard(SHARDS)),
-            correlator: Correlator::new(rules),
-        }
+        Self { featurizer: SiteFeaturizer::default(), correlator: Correlator::new(rules) }
     }
 
     /// Calls `on_event` with each event and its hits, including correlations that fired on it.
@@ -42,11 +33,9 @@ impl Replay {
             tables.enrich(&mut batch.events);
         }
 
-        let batch = Arc::new(batch);
-        let context = self.cross_shard.observe(&batch);
-        let rows = (0..batch.events.len() as u32).collect();
         // Rules need no model bundle.
-        let features = self.featurizer.extract(&batch, rows, &context, None);
+        let features = self.featurizer.extract(batch, None);
+        let batch = &features.batch;
         let matched = match_rules(rules, &features);
 
         for ((event, window), matched) in batch.events.iter().zip(&features.windows).zip(matched) {

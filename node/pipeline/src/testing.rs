@@ -3,11 +3,10 @@
 #![expect(clippy::unwrap_used, reason = "test support: a panic fails the test")]
 
 use domain::EventBatch;
-use features::{CrossShardState, FeatureLimits, Featurizer};
+use features::SiteFeaturizer;
 use learning::{CLASS_MIN_ROWS, TrainingConfig, TrainingSample};
 use models::bundle::Bundle;
 use std::fmt::Write as _;
-use std::sync::Arc;
 
 /// Generates benign office flows in Zeek format.
 pub fn flows(seed: u64, count: u64) -> Vec<EventBatch> {
@@ -49,14 +48,10 @@ pub fn flows(seed: u64, count: u64) -> Vec<EventBatch> {
 /// Extracts the features of `rows` generated flows, and trains a bundle on all of them. `before` is
 /// an earlier bundle, whose models training may retain.
 fn train(seed: u64, rows: u64, before: Option<&Bundle>) -> Bundle {
-    let mut cross_shard = CrossShardState::default();
     let mut sample = TrainingSample::default();
-    let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
+    let mut featurizer = SiteFeaturizer::default();
     for batch in flows(seed, rows) {
-        let batch = Arc::new(batch);
-        let context = cross_shard.observe(&batch);
-        let rows = (0..batch.events.len() as u32).collect();
-        sample.add(&featurizer.extract(&batch, rows, &context, None), |_| true);
+        sample.add(&featurizer.extract(batch, None), |_| true);
     }
 
     let settings = TrainingConfig {

@@ -10,14 +10,13 @@ use domain::{EventBatch, SiteId, SourceId, Timestamp};
 use enrichment::ContextTables;
 use entities::snapshot::MAX_BUNDLED_ENTITIES;
 use entities::{IncidentBudget, Monitor, Snapshot};
+use features::SiteFeaturizer;
 use features::networks::InternalNetworks;
-use features::{CrossShardState, FeatureLimits, Featurizer};
 use host::{InputLocation, WalkProblem};
 use learning::{TrainingConfig, TrainingSample};
 use models::bundle::Bundle;
 use parsers::DecoderOptions;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 /// A failure to train a bundle.
 #[derive(Debug, thiserror::Error)]
@@ -57,8 +56,7 @@ pub fn train_bundle<'a>(
     settings: TrainingConfig,
 ) -> BoxFuture<'a, Result<TrainedBundle, Error>> {
     Box::pin(async move {
-        let mut cross_shard = CrossShardState::default();
-        let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
+        let mut featurizer = SiteFeaturizer::default();
         let mut sample = TrainingSample::default();
         let mut monitor = Monitor::new(IncidentBudget::default(), settings.seed);
         let mut events = 0;
@@ -73,7 +71,7 @@ pub fn train_bundle<'a>(
             while matches!(input.advance(false).await.map_err(input_error)?, InputPoll::Ready) {
                 let Some(mut batch) = input.take_batch() else { continue };
                 tables.follow_proxies(&mut batch.events, networks.networks());
-                cross_shard.mark_internal(&mut batch, networks);
+                featurizer.cross_shard().mark_internal(&mut batch, networks);
                 tables.enrich(&mut batch.events);
 
                 // Windows need their events in order, so several inputs take a second pass.
@@ -82,21 +80,17 @@ pub fn train_bundle<'a>(
                 } else if starts.last().is_none_or(|last| last.number != number) {
                     starts.extend(batch.merge_time().map(|time| InputTime { time, number }));
                 }
-
-                let batch = Arc::new(batch);
-                let context = cross_shard.observe(&batch);
-                let rows = (0..batch.events.len() as u32).collect();
                 // There is no bundle yet, and every event qualifies, as the logs are known-good.
-                let features = featurizer.extract(&batch, rows, &context, None);
+                let features = featurizer.extract(batch, None);
                 sample.add(&features, |_| true);
-                events += batch.events.len() as u64;
+                events += features.rows.len() as u64;
             }
             unread.extend(unread_part(location, &input));
         }
 
         let (files, pipes): (Vec<_>, Vec<_>) =
             starts.into_iter().partition(|start| locations[start.number].is_regular_file());
-        let mark = |batch: &mut EventBatch| cross_shard.mark_internal(batch, networks);
+        let mark = |batch: &mut EventBatch| featurizer.cross_shard().mark_internal(batch, networks);
         observe_merged(&mut monitor, locations, files, options, mark).await?;
         let windows = monitor.snapshot(SiteId::default());
         let mut warnings: Vec<_> =

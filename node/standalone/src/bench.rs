@@ -4,12 +4,14 @@
 pub mod soak;
 
 use crate::{NamedReader, RunRequest, run as detect};
-use detection::engine::{Engine, ProcessedBatch, match_rules};
+use detection::engine::{Judge, match_rules};
 use detection::ensemble::{DetectorResults, Ensemble};
-use detection::processor::{ShardVerdict, VerdictProcessor};
+use detection::processor::VerdictProcessor;
 use detection::scorers::Scorers;
 use domain::{DetectorKind, EventBatch, SourceId, SourceNames, Timestamp, lock};
-use features::{CrossShardState, EventContext, FeatureBatch, FeatureLimits, Featurizer};
+use features::{
+    CrossShardState, EventContext, FeatureBatch, FeatureLimits, Featurizer, SiteFeaturizer,
+};
 use host::clock::{Clock as _, SystemClock};
 use host::usage;
 use learning::{CLASS_MIN_ROWS, TrainingConfig, TrainingSample};
@@ -178,14 +180,10 @@ fn batches(log: &[u8]) -> impl Iterator<Item = EventBatch> + '_ {
 }
 
 fn train_bundle(log: &[u8], seed: u64) -> Result<Bundle, Error> {
-    let mut cross_shard = CrossShardState::default();
-    let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
+    let mut featurizer = SiteFeaturizer::default();
     let mut sample = TrainingSample::default();
     for batch in batches(log).take(TRAINING_ROWS / domain::limits::MAX_BATCH_EVENTS) {
-        let batch = Arc::new(batch);
-        let context = cross_shard.observe(&batch);
-        let rows = (0..batch.events.len() as u32).collect();
-        sample.add(&featurizer.extract(&batch, rows, &context, None), |_| true);
+        sample.add(&featurizer.extract(batch, None), |_| true);
     }
 
     let settings =
@@ -271,13 +269,19 @@ fn run_direct(log: &[u8], rules: &Arc<RuleSet>, bundle: &Arc<Bundle>, shards: us
         let queues: Vec<SyncSender<ShardWork>> = (0..shards)
             .map(|_| {
                 let (send, receive) = sync_channel::<ShardWork>(domain::limits::SHARD_CREDITS);
-                let mut engine =
-                    Engine::new(FeatureLimits::per_shard(shards), Arc::clone(rules), budget);
+                let mut featurizer = Featurizer::new(FeatureLimits::per_shard(shards));
+                let mut judge = Judge::new(Arc::clone(rules), budget);
                 let bundle = Arc::clone(bundle);
                 let processor = &processor;
                 scope.spawn(move || {
-                    while let Ok(work) = receive.recv() {
-                        process_shard_work(&mut engine, &bundle, processor, work);
+                    while let Ok(ShardWork { batch, rows, context, parts }) = receive.recv() {
+                        let features =
+                            featurizer.extract(&batch, rows, &context, Some(Arc::clone(&bundle)));
+                        let verdicts = judge.decide(features).into_shard_verdicts();
+
+                        let mut processor = lock(processor);
+                        processor.push(&batch, parts, verdicts);
+                        while processor.finalize_next().is_some() {}
                     }
                 });
                 send
@@ -321,33 +325,6 @@ struct ShardWork {
     context: Arc<Vec<EventContext>>,
     /// The number of shards that have a share of the batch.
     parts: usize,
-}
-
-fn process_shard_work(
-    engine: &mut Engine,
-    bundle: &Arc<Bundle>,
-    processor: &Mutex<VerdictProcessor>,
-    work: ShardWork,
-) {
-    let ShardWork { batch, rows, context, parts } = work;
-    let ProcessedBatch { features, verdicts, correlations } =
-        engine.process(&batch, rows, &context, Some(Arc::clone(bundle)));
-    let features = Arc::new(features);
-    let shard_verdicts = verdicts
-        .into_iter()
-        .zip(correlations)
-        .enumerate()
-        .map(|(position, (verdict, correlation))| ShardVerdict {
-            features: Arc::clone(&features),
-            position: position as u32,
-            verdict,
-            correlation,
-        })
-        .collect();
-
-    let mut processor = lock(processor);
-    processor.push(&batch, parts, shard_verdicts);
-    while processor.finalize_next().is_some() {}
 }
 
 struct PipelineMeasurement {

@@ -2,11 +2,10 @@
 //! is either existing logs or generated traffic, which is written as Zeek logs and `auth.log` and
 //! parsed back.
 
-use detection::engine::{Engine, ProcessedBatch};
-use detection::processor::{ShardVerdict, VerdictProcessor};
+use detection::engine::Pipeline;
+use detection::processor::VerdictProcessor;
 use domain::FindingClass::{Exfiltration, InsiderMisuse};
 use domain::{EventBatch, Finding, Incident, SourceId, SourceNames, Timestamp};
-use features::{CrossShardState, FeatureLimits};
 use flow_control::reorder::{MAX_REORDER_BYTES, ReorderBuffer};
 use incidents::grouping::group;
 use models::calibration::Budget;
@@ -61,20 +60,18 @@ fn streams(start: Timestamp) -> Vec<Stream> {
     writers.enumerate().map(stream).collect()
 }
 
-struct Pipeline {
-    cross_shard: CrossShardState,
-    engine: Engine,
+struct Analysis {
+    pipeline: Pipeline,
     processor: VerdictProcessor,
     sequence: u64,
     events: u64,
 }
 
-impl Pipeline {
+impl Analysis {
     fn new(rules: &Arc<RuleSet>) -> Self {
         let budget = Budget::PerMillion(10.0);
         Self {
-            cross_shard: CrossShardState::default(),
-            engine: Engine::new(FeatureLimits::per_shard(1), Arc::clone(rules), budget),
+            pipeline: Pipeline::new(Arc::clone(rules), budget),
             processor: VerdictProcessor::new(rules, budget, 0, SourceNames::default()),
             sequence: 0,
             events: 0,
@@ -92,17 +89,8 @@ impl Pipeline {
         self.sequence += 1;
         self.events += batch.events.len() as u64;
         let batch = Arc::new(batch);
-        let contexts = self.cross_shard.observe(&batch);
-        let rows = (0..batch.events.len() as u32).collect();
-        let ProcessedBatch { features, verdicts, correlations: inputs } =
-            self.engine.process(&batch, rows, &contexts, None);
-        let features = Arc::new(features);
-        let scored = (0u32..).zip(verdicts.into_iter().zip(inputs));
-        let scored = scored.map(|(index, (verdict, correlation))| {
-            let features = Arc::clone(&features);
-            ShardVerdict { features, position: index, verdict, correlation }
-        });
-        self.processor.push(&batch, 1, scored.collect());
+        let processed = self.pipeline.process(Arc::clone(&batch), None);
+        self.processor.push(&batch, 1, processed.into_shard_verdicts());
         while self.processor.finalize_next().is_some() {}
     }
 
@@ -123,7 +111,7 @@ impl Pipeline {
 
 /// Runs a scenario through the rules.
 pub fn run_scenario(rules: &Arc<RuleSet>, scenario: &Scenario) -> RunReport {
-    let mut pipeline = Pipeline::new(rules);
+    let mut pipeline = Analysis::new(rules);
     let mut streams = streams(scenario.start);
     let mut traffic = Traffic::new(scenario).unwrap();
     let mut until = scenario.start.plus_secs(SLICE_SECONDS);
@@ -142,7 +130,7 @@ pub fn run_scenario(rules: &Arc<RuleSet>, scenario: &Scenario) -> RunReport {
 
 /// Runs one sensor's logs through the rules.
 pub fn run_logs(rules: &Arc<RuleSet>, files: &[PathBuf]) -> RunReport {
-    let mut pipeline = Pipeline::new(rules);
+    let mut pipeline = Analysis::new(rules);
     let mut batches = Vec::new();
     for (index, file) in files.iter().enumerate() {
         let options = DecoderOptions { reference_year: 2005, ..DecoderOptions::default() };

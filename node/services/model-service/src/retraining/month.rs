@@ -4,11 +4,10 @@
 //! This shows how false findings develop as the network changes. The generator marks attack records
 //! with their *campaign*, but the log omits that, so they are recognized by their timestamps.
 
-use detection::engine::{Engine, ProcessedBatch};
-use detection::processor::{ShardVerdict, VerdictProcessor};
+use detection::engine::Pipeline;
+use detection::processor::VerdictProcessor;
 use domain::Classification::{FalsePositive, TruePositive};
 use domain::{EventBatch, Example, FindingId, Label, SourceId, SourceNames, Timestamp};
-use features::{CrossShardState, FeatureLimits};
 use learning::cycle::{ClassOutcome, Cycle};
 use learning::dataset::{FindingSummary, Suspects};
 use learning::insight::insights;
@@ -69,8 +68,7 @@ struct ObservedFinding {
 
 struct Simulation {
     config: MonthConfig,
-    engine: Engine,
-    cross_shard: CrossShardState,
+    pipeline: Pipeline,
     aggregator: VerdictProcessor,
     batches: u64,
     recent: RecentSamples,
@@ -132,8 +130,7 @@ impl Simulation {
         Self {
             config,
             aggregator: VerdictProcessor::new(&rules, config.budget, 0, SourceNames::default()),
-            engine: Engine::new(FeatureLimits::per_shard(1), rules, config.budget),
-            cross_shard: CrossShardState::default(),
+            pipeline: Pipeline::new(rules, config.budget),
             batches: 0,
             recent: RecentSamples::default(),
             bundle: None,
@@ -151,20 +148,11 @@ impl Simulation {
         batch.sequence = self.batches;
         self.batches += 1;
         let batch = Arc::new(batch);
-        let rows = (0..batch.events.len() as u32).collect();
-        let context = self.cross_shard.observe(&batch);
-        let ProcessedBatch { features, verdicts, correlations } =
-            self.engine.process(&batch, rows, &context, self.bundle.clone());
-        self.recent.observe(&features, &verdicts, now);
+        let processed = self.pipeline.process(Arc::clone(&batch), self.bundle.clone());
+        self.recent.observe(&processed.features, &processed.verdicts, now);
 
-        let features = Arc::new(features);
-        let scored = (0..).zip(verdicts).zip(correlations);
-        let scored = scored.map(|((position, verdict), correlation)| {
-            let features = Arc::clone(&features);
-            ShardVerdict { features, position, verdict, correlation }
-        });
         // There is one shard, so the batch arrives in one part.
-        self.aggregator.push(&batch, 1, scored.collect());
+        self.aggregator.push(&batch, 1, processed.into_shard_verdicts());
 
         let Some(settled) = self.aggregator.finalize_next() else { return };
         for (id, event) in settled.aggregated {

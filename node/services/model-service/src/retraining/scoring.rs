@@ -1,10 +1,9 @@
 //! Scores user-supplied records with any bundle, without rules, entity history or side effects.
 
 use super::message::{EventScore, ScoreResponse};
-use detection::engine::Engine;
+use detection::engine::Pipeline;
 use detection::ensemble::tails;
 use domain::{SourceId, VerdictSource};
-use features::{CrossShardState, FeatureLimits};
 use models::bundle::Bundle;
 use models::calibration::Budget;
 use parsers::{Decoder, DecoderOptions};
@@ -25,17 +24,14 @@ pub fn score(
     decoder.finish();
 
     let (no_rules, _) = RuleSet::load_only(&[]);
-    let mut engine = Engine::new(FeatureLimits::per_shard(1), no_rules.into(), budget);
-    let mut cross_shard = CrossShardState::default();
+    let mut pipeline = Pipeline::new(no_rules.into(), budget);
     let mut scores = Vec::new();
     while let Some(batch) = decoder.flush_batch().map(Arc::new) {
         if scores.len() + batch.events.len() > MAX_EVENTS {
             return Err(format!("the request exceeds the limit of {MAX_EVENTS} events"));
         }
 
-        let rows = (0..batch.events.len() as u32).collect();
-        let context = cross_shard.observe(&batch);
-        let verdicts = engine.process(&batch, rows, &context, Some(Arc::clone(bundle))).verdicts;
+        let verdicts = pipeline.process(Arc::clone(&batch), Some(Arc::clone(bundle))).verdicts;
         for (event, verdict) in batch.events.iter().zip(verdicts) {
             // A tail is a detector's calibrated score. `None` leaves out the labelled detector.
             let votes = tails(&verdict.votes, None).voters.into_iter();

@@ -7,8 +7,7 @@ use actors::detection::provider::ValueProvider as _;
 use cluster::testing::{MemberSpec, TestMember, TestNetwork};
 use cluster::transport::Identity;
 use coordination::control_log::{BundleStage, Command, CommandReply};
-use detection::engine::{Engine, ProcessedBatch};
-use features::{CrossShardState, FeatureLimits};
+use detection::engine::{Pipeline, ProcessedBatch};
 use host::SystemClock;
 use models::calibration::Calibrator;
 use pipeline::adapters::documents::{
@@ -152,18 +151,14 @@ async fn score_forever(
     let (rules, _) = RuleSet::load_only(&[]);
     let budget = Budget::PerMillion(10.0);
     let rules = Arc::new(rules);
-    let mut cross_shard = CrossShardState::default();
     for sequence in 0..u64::MAX {
-        // No bundle flags a flow that an engine has seen often, and there are only 800 kinds.
-        let mut engine = Engine::new(FeatureLimits::per_shard(1), Arc::clone(&rules), budget);
+        // No bundle flags a flow that a pipeline has seen often, and there are only 800 kinds.
+        let mut pipeline = Pipeline::new(Arc::clone(&rules), budget);
         for batch in flows(100 * sequence + seed, 100) {
-            let batch = Arc::new(batch);
-            let context = cross_shard.observe(&batch);
             let bundle = host.bundle_for(sequence, false);
-            let rows = (0..batch.events.len() as u32).collect();
             // On a slow machine, scoring would otherwise occupy the threads that send the reports.
             let ProcessedBatch { features, verdicts, .. } =
-                block_in_place(|| engine.process(&batch, rows, &context, bundle));
+                block_in_place(|| pipeline.process(batch, bundle));
             lock(&bundles_used).extend(verdicts.iter().map(|v| v.bundle));
             watch.on_verdicts(&Arc::new(features), &verdicts, Duration::from_millis(5));
         }
