@@ -187,13 +187,14 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         &["coordination", "search", "domain", "parsers", "indicators", "response", "rules"],
         "JSON records and lists in, fields of rules, playbooks, flags",
     ),
-    ("base64", &["activities", "response", "rules"], "encoded commands, and values of rules"),
+    ("base64", &["activities", "response", "rules"], "encoded commands, and values in URIs"),
     ("csv", &["indicators", "enrichment"], "quoted cells of tables"),
     ("psl", &["features"], "registered domains, from a list that is compiled in"),
     ("maxminddb", &["enrichment"], "GeoIP databases, read from bytes"),
     (
         "ipnet",
         &[
+            "rules",
             "search",
             "coordination",
             "indicators",

@@ -9,7 +9,6 @@ use budgets::patterns::{self, TooLarge};
 use rsigma_eval::matcher::sigma_string_to_regex;
 use rsigma_parser::{
     Detection, Detections, FilterRule, FilterRuleTarget, Modifier, SigmaCollection, SigmaValue,
-    parse_sigma_yaml,
 };
 
 /// The most memory for the values and patterns of all added rules of one tenant.
@@ -52,7 +51,7 @@ pub fn parse_within_budget(yaml: &str) -> Result<SigmaCollection, Error> {
         }
     }
 
-    parse_sigma_yaml(yaml).map_err(|error| Error::Syntax { reason: error.to_string() })
+    crate::spelling::parse(yaml).map_err(|error| Error::Syntax { reason: error.to_string() })
 }
 
 /// Returns the approximate memory of normalized detections once they are compiled.
@@ -137,8 +136,11 @@ fn value_size(modifiers: &[Modifier], value: &SigmaValue) -> usize {
 /// combination of spellings of its dashes.
 fn plain_size(modifiers: &[Modifier], value: &SigmaValue) -> usize {
     let SigmaValue::String(text) = value else { return VALUE_BYTES };
-    let dashes =
-        if modifiers.contains(&Modifier::WindAsh) { text.original.matches('-').count() } else { 0 };
+    let dashes = if modifiers.contains(&Modifier::WindAsh) {
+        text.original.matches(['-', '/']).count()
+    } else {
+        0
+    };
     let size = VALUE_BYTES + BYTES_PER_BYTE * text.original.len();
     size.saturating_mul(DASH_VARIANTS.saturating_pow(dashes as u32))
 }

@@ -12,7 +12,9 @@ use domain::SiteId;
 use domain::limits::LATE_SECONDS;
 use features::timelines::TIMELINES;
 use rsigma_eval::correlation::{WindowDecision, apply_window_open};
-use rsigma_eval::{CompiledCorrelation, CorrelationAction, Event, GroupKey, WindowState};
+use rsigma_eval::{
+    CompiledCorrelation, CorrelationAction, Event, GroupByField, GroupKey, WindowState,
+};
 use rsigma_parser::{CorrelationType, WindowMode};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -157,7 +159,11 @@ impl CorrelationStates {
         self.evict_if_full(secs);
         self.updates += 1;
 
-        let group_key = GroupKey::extract(event, &correlation.group_by, &[key]);
+        // Events that lack a field form a group too. `GroupKey::extract` would leave them out.
+        let value = |field: &GroupByField| {
+            Some(event.get_field(field.resolve(&[key]))?.as_str()?.into_owned())
+        };
+        let group_key = GroupKey(correlation.group_by.iter().map(value).collect());
         let group = self.groups.entry((index, self.site, group_key.0.clone())).or_default();
         group.touched = self.updates;
         let closes_at = secs.saturating_add_unsigned(correlation.timespan_secs);

@@ -319,11 +319,10 @@ fn condition_fraction(condition: &ConditionExpr, fractions: &BTreeMap<&str, f32>
             match quantifier {
                 Quantifier::All => mean(shares.into_iter()),
                 Quantifier::Any => shares.first().copied().unwrap_or_default(),
-                Quantifier::Count(0) => f32::from(shares.iter().all(|share| *share < 1.0)),
                 // For `N of`, average the best N selections. Any that are missing count as 0.
                 Quantifier::Count(count) => {
                     let missing = std::iter::repeat(0.0);
-                    mean(shares.into_iter().chain(missing).take(*count as usize))
+                    mean(shares.into_iter().chain(missing).take(count.get() as usize))
                 }
             }
         }

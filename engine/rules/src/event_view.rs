@@ -409,7 +409,8 @@ fn any_text<'v>(value: &'v Value, depth: usize, pred: &mut dyn FnMut(&'v str) ->
 /// see only the `logged` fields, and not those that GeoIP or asset tables have added.
 impl rsigma_eval::Event for EventView<'_> {
     fn get_field(&self, path: &str) -> Option<EventValue<'_>> {
-        self.value(Field::parse(path), path)
+        // A null counts as missing, also for `|exists`.
+        self.value(Field::parse(path), path).filter(|value| !value.is_null())
     }
 
     fn any_string_value(&self, pred: &dyn Fn(&str) -> bool) -> bool {

@@ -32,6 +32,7 @@ mod resequencer;
 mod selection;
 mod semantics;
 mod set;
+mod spelling;
 mod taxonomy;
 mod validation;
 
@@ -53,6 +54,7 @@ pub use resequencer::{Error, MAX_PENDING_BATCHES, ReleasedBatch, Resequencer};
 pub use rsigma_eval::EventValue;
 pub use selection::{Error as SelectionError, Selection, longest_literal};
 pub use set::{RuleInfo, RuleMatches, RuleSet};
+pub use spelling::diagnostics;
 
 #[cfg(test)]
 testkit::install_content!();

@@ -17,7 +17,7 @@ use rsigma_eval::correlation::compile_correlation;
 use rsigma_eval::{CompiledCorrelation, CompiledRule, Engine, GroupByField, compile_rule};
 use rsigma_parser::{
     ConditionExpr, ConditionOperator, CorrelationCondition, CorrelationRule, CorrelationType,
-    Detections, FilterRule, FilterRuleTarget, Level, SigmaCollection, SigmaRule, parse_sigma_yaml,
+    Detections, FilterRule, FilterRuleTarget, Level, SigmaCollection, SigmaRule,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
@@ -175,12 +175,11 @@ impl ParsedRules {
                 self.add_rule(file, rule, origin, ids);
             }
 
-            for mut correlation in collection.correlations {
+            for correlation in collection.correlations {
                 if self.correlations.len() >= MAX_CORRELATIONS {
                     let reason = format!("limit of {MAX_CORRELATIONS} correlations reached");
                     return self.problem(file, reason);
                 }
-                require_all_rules(&mut correlation, document);
                 self.correlations.push((correlation, file.to_owned()));
             }
 
@@ -202,7 +201,7 @@ impl ParsedRules {
     ) -> Option<SigmaCollection> {
         let title = title(document).map_or_else(String::new, |title| format!("{title}: "));
         let parsed = if origin == Origin::BuiltIn {
-            parse_sigma_yaml(document).map_err(|error| error.to_string())
+            crate::spelling::parse(document).map_err(|error| error.to_string())
         } else {
             parse_within_budget(document).map_err(|error| error.to_string())
         };
@@ -214,8 +213,8 @@ impl ParsedRules {
             }
         };
 
-        for error in &collection.errors {
-            let reason = format!("{title}{}", condense_error(error));
+        for diagnostic in &collection.diagnostics {
+            let reason = format!("{title}{}", condense_error(&diagnostic.message));
             if collection.is_empty() { self.problem(file, reason) } else { self.warn(file, reason) }
         }
         Some(collection)
@@ -458,25 +457,6 @@ fn order_correlations(
     }
 }
 
-/// Makes a temporal correlation without a condition require all its rules, as Sigma specifies.
-/// rsigma 0.23 requires only one.
-fn require_all_rules(rule: &mut CorrelationRule, yaml: &str) {
-    // The parsed default cannot be distinguished from an explicit `gte: 1`, so the YAML is checked.
-    let has_condition = |document: &str| {
-        yaml_serde::from_str::<yaml_serde::Value>(document).is_ok_and(|parsed| {
-            parsed["title"] == rule.title.as_str() && !parsed["correlation"]["condition"].is_null()
-        })
-    };
-
-    if let CorrelationCondition::Threshold { predicates, .. } = &mut rule.condition
-        && let [(ConditionOperator::Gte, count @ 1)] = &mut predicates[..]
-        && rule.correlation_type == CorrelationType::Temporal
-        && !yaml.split("\n---").any(has_condition)
-    {
-        *count = BTreeSet::from_iter(&rule.rules).len() as u64;
-    }
-}
-
 /// Rejects a correlation that can never fire, or that would fire before its result is known.
 fn validate(
     correlation: CompiledCorrelation,
@@ -484,14 +464,6 @@ fn validate(
 ) -> Result<CompiledCorrelation, String> {
     if correlation.rule_refs.is_empty() {
         return Err("the correlation refers to no rules".to_owned());
-    }
-
-    let needs_field = !matches!(
-        correlation.correlation_type,
-        CorrelationType::EventCount | CorrelationType::Temporal | CorrelationType::TemporalOrdered
-    );
-    if needs_field && correlation.condition.field.is_none() {
-        return Err("the correlation condition needs a `field`".to_owned());
     }
 
     let is_intended = rule.custom_attributes.get(RUNNING_COUNT) == Some(&true.into());

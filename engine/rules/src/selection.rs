@@ -2,8 +2,9 @@
 
 use crate::event_view::EventView;
 use crate::semantics::normalize;
+use crate::spelling;
 use rsigma_eval::{CompiledRule, EventValue, compile_rule, evaluate_rule};
-use rsigma_parser::{SigmaRule, SigmaString, StringPart, parse_sigma_yaml};
+use rsigma_parser::{SigmaRule, SigmaString, StringPart};
 use std::borrow::Cow;
 
 /// The reason why a rule cannot become a [`Selection`].
@@ -27,9 +28,11 @@ impl Selection {
     /// Compiles the last rule in `yaml`.
     pub fn compile(yaml: &str) -> Result<Self, Error> {
         let mut parsed =
-            parse_sigma_yaml(yaml).map_err(|error| Error::Syntax { reason: error.to_string() })?;
-        let rule =
-            parsed.rules.pop().ok_or_else(|| Error::Syntax { reason: parsed.errors.join("; ") })?;
+            spelling::parse(yaml).map_err(|error| Error::Syntax { reason: error.to_string() })?;
+        let rule = parsed
+            .rules
+            .pop()
+            .ok_or_else(|| Error::Syntax { reason: spelling::diagnostics(&parsed) })?;
         Self::from_rule(rule)
     }
 
@@ -72,7 +75,7 @@ struct Fields<'r, 'a>(&'r dyn Fn(&str) -> Option<EventValue<'a>>);
 
 impl rsigma_eval::Event for Fields<'_, '_> {
     fn get_field(&self, name: &str) -> Option<EventValue<'_>> {
-        self.0(name)
+        self.0(name).filter(|value| !value.is_null())
     }
 
     fn any_string_value(&self, _: &dyn Fn(&str) -> bool) -> bool {

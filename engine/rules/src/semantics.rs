@@ -1,13 +1,11 @@
 //! Works around differences between the rule engine and the Sigma specification. A rule is either
 //! rewritten so that both agree or rejected with a reason. No part of a rule is silently ignored.
 //!
-//! In rsigma 0.23:
-//! - wildcard strings under `startswith` and `endswith` are anchored at the wrong end;
-//! - wildcards do not match line breaks;
-//! - keywords with wildcards or `|all` are compared with whole values;
+//! In rsigma 0.26:
+//! - keywords with wildcards are not searched for within values;
+//! - `|neq` and an empty list hold for a missing field;
 //! - `|neq` with `|all` holds if any one of several values differs;
-//! - `|all` is refused for a single value;
-//! - some encodings are wrong or ignored; see [`encodings`].
+//! - `|windash` varies every slash; see [`encodings`].
 
 mod encodings;
 
@@ -65,10 +63,12 @@ fn normalize_detection(detection: &mut Detection) -> Result<(), Error> {
             Ok(())
         }
         Detection::AllOf(items) => {
-            for item in std::mem::take(items).into_iter().flat_map(split_all_keywords) {
-                items.extend(encodings::apply(item)?);
-            }
-            items.iter_mut().try_for_each(normalize_item)
+            *items = std::mem::take(items).into_iter().flat_map(split_all_keywords).collect();
+            items.iter_mut().try_for_each(encodings::apply)?;
+            items.iter_mut().try_for_each(normalize_item)?;
+            let guards: Vec<_> = items.iter().filter_map(presence_guard).collect();
+            items.extend(guards);
+            Ok(())
         }
         Detection::AnyOf(parts) | Detection::And(parts) => {
             parts.iter_mut().try_for_each(normalize_detection)
@@ -97,6 +97,14 @@ fn split_all_keywords(keywords: DetectionItem) -> Vec<DetectionItem> {
         DetectionItem { field: field.clone(), values: vec![value] }
     };
     keywords.values.into_iter().map(to_item).collect()
+}
+
+/// Returns the item that keeps `item` from matching the events that lack its field.
+fn presence_guard(item: &DetectionItem) -> Option<DetectionItem> {
+    let needs_guard = item.field.has_modifier(Modifier::Neq) || item.values.is_empty();
+    let name = item.field.name.as_ref().filter(|_| needs_guard)?;
+    let field = FieldSpec::new(Some(name.clone()), vec![Modifier::Exists]);
+    Some(DetectionItem { field, values: vec![SigmaValue::Bool(true)] })
 }
 
 fn field_name(item: &DetectionItem) -> String {
@@ -152,9 +160,9 @@ fn wildcards_to_regex(item: &mut DetectionItem) {
     for value in &mut item.values {
         number_as_text(value);
         if let SigmaValue::String(text) = value {
-            // This gives `^…$` without a flag for ignoring case, which the modifiers supply.
+            // This gives `(?s)^…$`, but the modifiers supply the flags.
             let anchored = sigma_string_to_regex(&text.parts, false);
-            let mut regex = anchored.as_str();
+            let mut regex = anchored.trim_start_matches("(?s)");
             if open_start {
                 regex = regex.strip_prefix('^').unwrap_or(regex);
             }
@@ -245,6 +253,51 @@ mod tests {
         assert!(!matches("user|neq: [root, admin]", &[("user", "root")]));
         assert!(!matches("user|neq|all: [root, admin]", &[("user", "root")]));
         assert!(!matches("user|neq: 'ad*'", &[("user", "admin")]));
+    }
+
+    #[test]
+    fn neq_and_an_empty_list_do_not_match_a_missing_field() {
+        for item in ["user|neq: root", "user: []"] {
+            let rule = format!("title: T\ndetection: {{s: {{{item}}}, condition: s}}");
+            assert!(!crate::Selection::compile(&rule).unwrap().matches_value(None), "{item}");
+        }
+    }
+
+    #[test]
+    fn null_does_not_exist() {
+        let rule = "title: T\ndetection: {s: {user|exists: true}, condition: s}";
+        let selection = crate::Selection::compile(rule).unwrap();
+        assert!(!selection.matches_value(Some(crate::EventValue::Null)));
+    }
+
+    #[test]
+    fn loose_spellings_keep_their_meaning() {
+        for (selection, hit, miss) in [
+            ("a|contains: 4444", "port 44445", "444"),
+            ("a|endswith: [1.5, true]", "is true", "1.55"),
+            ("a|re: 12", "0123", "21"),
+            ("a|gte: '10'", "10", "9"),
+            ("a|cidr: 10.1.2.3/16", "10.1.9.9", "10.2.0.1"),
+            ("a|i|re: '^ab'", "AB", "xab"),
+            ("a|re|cased: '^ab'", "ab", "AB"),
+            ("a|contains|contains: b", "abc", "ac"),
+        ] {
+            assert!(matches(selection, &[("a", hit)]), "{selection}");
+            assert!(!matches(selection, &[("a", miss)]), "{selection}");
+        }
+        assert!(matches("{a|exists: 'yes', b|exists: 'no'}", &[("a", "x")]));
+        assert!(!matches("{a|exists: 'yes', b|exists: 'no'}", &[("a", "x"), ("b", "x")]));
+    }
+
+    #[test]
+    fn rule_needs_neither_a_log_source_nor_the_filters_that_it_excludes() {
+        let yaml = "title: T\ndetection: {s: {a: x}, condition: s and not 1 of filter_*}";
+        let (set, problems) = RuleSet::load_only(&[("t.yml".to_owned(), yaml.to_owned())]);
+        let mut event = Event::new(Timestamp::default(), Origin::new("x", "y"), Body::Generic);
+        event.extra = [("a".into(), Value::Text("x".into()))].into_iter().collect();
+
+        assert_eq!(problems, []);
+        assert_eq!(set.matches(&EventView::new(&event, &WindowValues::default(), &[])).len(), 1);
     }
 
     #[test]

@@ -8,9 +8,6 @@ use budgets::patterns::is_small_and_valid;
 use rsigma_eval::{EvalError, compile_rule};
 use rsigma_parser::{Detection, Modifier, SigmaRule, SigmaString, SigmaValue};
 
-/// The fewest values that every modifier accepts. `all` rejects a single one.
-const MIN_VALUES: usize = 2;
-
 /// Checks that a normalized rule compiles.
 pub(crate) fn validate(rule: &SigmaRule) -> Result<(), EvalError> {
     let mut reduced = rule.clone();
@@ -32,12 +29,11 @@ fn reduce(detection: &mut Detection) {
     }
 }
 
-/// Removes the values that certainly compile, and adds trivial ones if too few remain.
+/// Removes the values that certainly compile, and adds a trivial one if none remains.
 fn reduce_values(modifiers: &[Modifier], values: &mut Vec<SigmaValue>) {
-    let length = values.len().min(MIN_VALUES);
     values.retain(|value| !is_ordinary(modifiers, value));
-    if values.len() < length {
-        values.resize(length, SigmaValue::String(SigmaString::from_raw("x")));
+    if values.is_empty() {
+        values.push(SigmaValue::String(SigmaString::from_raw("x")));
     }
 }
 
@@ -65,17 +61,14 @@ mod tests {
         let selections = [
             (format!("{{f|contains: [{many}]}}"), true),
             (format!("{{f|contains|all: [{many}]}}"), true),
-            (format!("{{f|re: [{many}, '(']}}"), false),
+            (format!("{{f|re: [{many}, '(?<!a)b']}}"), false),
             (format!("{{f|re|i: [{many}, '\\w{{1000}}{{1000}}']}}"), false),
-            (format!("{{f|cidr: [10.0.0.0/8, {many}]}}"), false),
-            (format!("{{f|gt: [1, {many}]}}"), false),
-            (format!("{{f|contains|endswith: [{many}]}}"), false),
-            (format!("{{f|re|contains: [{many}]}}"), false),
-            ("{f|contains|all: a}".to_owned(), false),
+            (format!("{{f|windash: [{many}, '---------']}}"), false),
         ];
         for (selection, is_valid) in selections {
-            let yaml =
-                format!("title: T\nlogsource: {{}}\ndetection: {{s: {selection}, condition: s}}");
+            let yaml = format!(
+                "title: T\nlogsource: {{product: x}}\ndetection: {{s: {selection}, condition: s}}"
+            );
             let rule = parse_sigma_yaml(&yaml).unwrap().rules.remove(0);
 
             let compiled = compile_rule(&rule).map(drop).map_err(|error| error.to_string());

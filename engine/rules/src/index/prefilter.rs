@@ -246,7 +246,6 @@ impl ValueCheck {
             Self::AtLeast(limit) => Some(number >= *limit),
             Self::AtMost(limit) => Some(number <= *limit),
             Self::Is(expected) => Some((number - expected).abs() < f64::EPSILON),
-            Self::Bool(_) => Some(false),
             _ => None,
         }
     }
@@ -324,7 +323,7 @@ fn from_condition(expr: &ConditionExpr, named: &HashMap<String, Detection>) -> P
             let prefilters = names.into_iter().map(|name| from_detection(&named[name])).collect();
             match quantifier {
                 Quantifier::All => all(prefilters),
-                Quantifier::Any | Quantifier::Count(1) => any(prefilters),
+                Quantifier::Any => any(prefilters),
                 Quantifier::Count(_) => Prefilter::Unknown,
             }
         }
@@ -392,7 +391,7 @@ fn exact(path: &str, check: ValueCheck) -> Prefilter {
 
 /// Modifiers that re-encode a value.
 const ENCODINGS: &[Modifier] =
-    &[Modifier::Base64, Modifier::Utf16, Modifier::Utf16be, Modifier::Wide];
+    &[Modifier::Base64, Modifier::Base64Offset, Modifier::Utf16, Modifier::Utf16be, Modifier::Wide];
 
 /// Modifiers that change how a value is compared.
 const COMPARISONS: &[Modifier] = {
@@ -493,10 +492,7 @@ fn encoded(value: &SigmaValue, field: &FieldSpec) -> Option<Vec<String>> {
         }
     }
 
-    let mut field = field.clone();
-    // The value is compiled on its own, and the engine rejects `|all` with a single value.
-    field.modifiers.retain(|modifier| *modifier != Modifier::All);
-    let item = DetectionItem { field, values: vec![value.clone()] };
+    let item = DetectionItem { field: field.clone(), values: vec![value.clone()] };
     match compile_detection(&Detection::AllOf(vec![item])).ok()? {
         CompiledDetection::AllOf(items) => texts(&items.first()?.matcher),
         _ => None,

@@ -93,7 +93,7 @@ fn correlations_without_rules_or_field_are_reported() {
     assert_eq!(
         reasons,
         [
-            "Value: the correlation condition needs a `field`",
+            "Value: Invalid correlation rule: value_count correlation condition requires 'field'",
             "Nothing: the correlation refers to no rules"
         ]
     );

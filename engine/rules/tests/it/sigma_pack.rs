@@ -34,7 +34,7 @@ fn every_rule_is_complete() {
     let mut count = 0;
     for (file, yaml) in built_in::rules() {
         let parsed = parse_sigma_yaml(yaml).unwrap();
-        assert!(parsed.errors.is_empty(), "{file}: {:?}", parsed.errors);
+        assert!(parsed.diagnostics.is_empty(), "{file}: {:?}", parsed.diagnostics);
         for r in &parsed.rules {
             let parts = [r.level.is_some(), r.description.is_some(), !r.falsepositives.is_empty()];
             complete(&r.id, &r.title, parts, &r.tags);

@@ -370,8 +370,8 @@ fn parse_rule(yaml: &str, source: &str) -> Result<Rule, RuleError> {
     let yaml = normalize(yaml);
     let parsed =
         parse_within_budget(&yaml).map_err(|error| RuleError::Invalid(error.to_string()))?;
-    if !parsed.errors.is_empty() {
-        return Err(RuleError::Invalid(parsed.errors.join("; ")));
+    if !parsed.diagnostics.is_empty() {
+        return Err(RuleError::Invalid(rules::diagnostics(&parsed)));
     }
 
     match Rule::from_document(&parsed, &yaml, source).pop() {

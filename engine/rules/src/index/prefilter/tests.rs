@@ -72,7 +72,7 @@ fn rule(items: &[(usize, usize, usize)], condition: usize) -> Option<(Prefilter,
     }
     yaml += &format!("  k: {}\n", VALUES[items[0].2]);
     yaml += &format!("  condition: {}\n", CONDITIONS[condition]);
-    let parsed = rsigma_parser::parse_sigma_yaml(&yaml).ok()?;
+    let parsed = crate::spelling::parse(&yaml).ok()?;
     let mut rule = parsed.rules.into_iter().next()?;
     normalize(&mut rule.detection).ok()?;
     Some((Prefilter::from_detections(&rule.detection), compile_rule(&rule).ok()?))
