@@ -224,8 +224,8 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("linfa-clustering", &["fitting"], "k-means; its threads only map rows, so results repeat"),
     ("linfa-logistic", &["fitting"], "logistic regression"),
     ("linfa-reduction", &["fitting"], "PCA, with a fixed seed"),
-    ("rand_xoshiro", &["fitting"], "the seeded generator that k-means takes"),
-    ("percent-encoding", &["parsers", "rules", "coordination"], "the URIs of requests"),
+    ("rand_xoshiro", &["domain", "fitting"], "the seeded generator"),
+    ("percent-encoding", &["parsers", "rules", "coordination", "response"], "the URIs of requests"),
     (
         "regex",
         &["search", "parsers", "response"],

@@ -4,6 +4,9 @@
 //! generators", OOPSLA 2014). The generator is xoshiro256++ (Blackman, Vigna: "Scrambled linear
 //! pseudorandom number generators", TOMS 2021). It is not cryptographically secure.
 
+use rand_xoshiro::Xoshiro256PlusPlus;
+use rand_xoshiro::rand_core::{RngCore as _, SeedableRng as _};
+
 /// The increment of SplitMix64: 2^64 divided by the golden ratio.
 const GOLDEN_GAMMA: u64 = 0x9e37_79b9_7f4a_7c15;
 
@@ -17,18 +20,12 @@ pub const fn mix64(x: u64) -> u64 {
 
 /// A seeded pseudorandom number generator. A seed yields the same stream on every machine.
 #[derive(Clone, Debug)]
-pub struct Rng {
-    state: [u64; 4],
-}
+pub struct Rng(Xoshiro256PlusPlus);
 
 impl Rng {
     pub fn new(seed: u64) -> Self {
-        let mut counter = seed;
-        let state = std::array::from_fn(|_| {
-            counter = counter.wrapping_add(GOLDEN_GAMMA);
-            mix64(counter)
-        });
-        Self { state }
+        // Stored seeds depend on this offset, which skips the first output of SplitMix64.
+        Self(Xoshiro256PlusPlus::seed_from_u64(seed.wrapping_add(GOLDEN_GAMMA)))
     }
 
     /// Creates an independent stream for a named task, so that tasks cannot affect each other.
@@ -37,17 +34,7 @@ impl Rng {
     }
 
     pub fn next_u64(&mut self) -> u64 {
-        let [s0, s1, s2, s3] = &mut self.state;
-        let out = s0.wrapping_add(*s3).rotate_left(23).wrapping_add(*s0);
-
-        let t = *s1 << 17;
-        *s2 ^= *s0;
-        *s3 ^= *s1;
-        *s1 ^= *s2;
-        *s0 ^= *s3;
-        *s2 ^= t;
-        *s3 = s3.rotate_left(45);
-        out
+        self.0.next_u64()
     }
 
     /// Returns a uniform value in `[0, 1)`.
@@ -106,6 +93,7 @@ mod tests {
             (0..4).map(|_| r.next_u64()).collect::<Vec<_>>()
         };
         assert_eq!(draw(7), draw(7));
+        assert_eq!(draw(7)[0], 0x237b_6a1b_ef78_75d8, "stored seeds need the same stream");
         assert_ne!(draw(7), draw(8));
         assert_ne!(Rng::fork(7, "a").next_u64(), Rng::fork(7, "b").next_u64());
     }

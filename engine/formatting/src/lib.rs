@@ -210,6 +210,16 @@ pub fn party_names(parties: &[domain::Party]) -> String {
     list(&names)
 }
 
+/// Quotes a CSV cell if it needs that. Unlike in the `csv` crate, a semicolon counts too, because
+/// spreadsheets in many countries split cells there.
+pub fn csv_cell(text: &str) -> String {
+    if text.contains([',', ';', '"', '\n', '\r']) {
+        format!("\"{}\"", text.replace('"', "\"\""))
+    } else {
+        text.to_owned()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

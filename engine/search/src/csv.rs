@@ -67,10 +67,5 @@ fn value_cell(value: &Value) -> String {
 }
 
 fn text_cell(text: &str) -> String {
-    let cell = formatting::spreadsheet_cell(text);
-    if cell.contains([',', '"', '\n', ';']) {
-        format!("\"{}\"", cell.replace('"', "\"\""))
-    } else {
-        cell
-    }
+    formatting::csv_cell(&formatting::spreadsheet_cell(text))
 }

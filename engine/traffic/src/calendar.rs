@@ -1,92 +1,28 @@
 //! Civil time and users' working hours.
 //!
 //! All times are UTC: the simulated office is on the Greenwich meridian and has no daylight saving
-//! time. Date conversions follow Hinnant, "chrono-compatible low-level date algorithms".
+//! time.
 
 use domain::Timestamp;
 use domain::entropy::{Rng, mix64};
+use jiff::civil::DateTime;
+use jiff::tz::Offset;
 
 /// Microseconds in a day.
 const DAY: i64 = 86_400_000_000;
-/// Days in an era, the 400 years after which the calendar repeats.
-const DAYS_PER_ERA: i64 = 146_097;
-/// Days from 1 March of year 0 to the Unix epoch.
-const DAYS_BEFORE_EPOCH: i64 = 719_468;
 
-/// A date and time of day, UTC.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct CivilTime {
-    pub year: i64,
-    /// 1 to 12.
-    pub month: u32,
-    /// 1 to 31.
-    pub day: u32,
-    pub hour: u32,
-    pub minute: u32,
-    pub second: u32,
-    pub micros: u32,
+/// Returns the date and time of day, or the last ones that exist.
+pub(super) fn civil(time: Timestamp) -> DateTime {
+    let time = jiff::Timestamp::from_microsecond(time.micros());
+    time.map_or(DateTime::MAX, |time| Offset::UTC.to_datetime(time))
 }
 
-impl CivilTime {
-    pub(super) fn from_timestamp(time: Timestamp) -> Self {
-        let days = time.micros().div_euclid(DAY) + DAYS_BEFORE_EPOCH;
-        let micros_of_day = time.micros().rem_euclid(DAY);
-
-        // Years start in March here, so that the leap day comes last.
-        let era = days.div_euclid(DAYS_PER_ERA);
-        let day_of_era = days.rem_euclid(DAYS_PER_ERA);
-        let year_of_era =
-            (day_of_era - day_of_era / 1_460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-        let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-        let months_since_march = (5 * day_of_year + 2) / 153;
-        let month =
-            if months_since_march < 10 { months_since_march + 3 } else { months_since_march - 9 };
-
-        let secs = micros_of_day / 1_000_000;
-        Self {
-            year: year_of_era + era * 400 + i64::from(month <= 2),
-            month: month as u32,
-            day: (day_of_year - (153 * months_since_march + 2) / 5 + 1) as u32,
-            hour: (secs / 3_600) as u32,
-            minute: (secs / 60 % 60) as u32,
-            second: (secs % 60) as u32,
-            micros: (micros_of_day % 1_000_000) as u32,
-        }
-    }
-
-    /// Converts to a timestamp. Returns `None` if the date does not exist.
-    pub(super) fn timestamp(self) -> Option<Timestamp> {
-        let year = self.year - i64::from(self.month <= 2);
-        let era = year.div_euclid(400);
-        let year_of_era = year.rem_euclid(400);
-        let months_since_march = (i64::from(self.month) + 9) % 12;
-        let day_of_year = (153 * months_since_march + 2) / 5 + i64::from(self.day) - 1;
-        let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-        let days = era * DAYS_PER_ERA + day_of_era - DAYS_BEFORE_EPOCH;
-
-        let secs =
-            i64::from(self.hour) * 3_600 + i64::from(self.minute) * 60 + i64::from(self.second);
-        let time = Timestamp::from_micros(days * DAY + secs * 1_000_000 + i64::from(self.micros));
-        (Self::from_timestamp(time) == self).then_some(time)
-    }
-
-    /// Parses a time such as `2026-03-02T09:00:00Z`. The seconds or the whole time of day may be
-    /// omitted.
-    pub(super) fn parse(text: &str) -> Option<Self> {
-        let text = text.strip_suffix('Z').unwrap_or(text);
-        let (date, time) = text.split_once(['T', ' ']).unwrap_or((text, "00:00:00"));
-        let mut date = date.splitn(3, '-');
-        let mut time = time.splitn(3, ':');
-        Some(Self {
-            year: date.next()?.parse().ok().filter(|year| (1970..=9999).contains(year))?,
-            month: date.next()?.parse().ok()?,
-            day: date.next()?.parse().ok()?,
-            hour: time.next()?.parse().ok()?,
-            minute: time.next()?.parse().ok()?,
-            second: time.next().map_or(Some(0), |second| second.parse().ok())?,
-            micros: 0,
-        })
-    }
+/// Parses a time since 1970, such as `2026-03-02T09:00:00Z`. The seconds or the whole time of day
+/// may be omitted.
+pub(super) fn parse(text: &str) -> Option<Timestamp> {
+    let in_utc = |_| Offset::UTC.to_timestamp(text.trim_end_matches('Z').parse()?);
+    let micros = text.parse::<jiff::Timestamp>().or_else(in_utc).ok()?.as_microsecond();
+    (micros >= 0).then_some(Timestamp::from_micros(micros))
 }
 
 /// Returns the number of days since the Unix epoch.
@@ -202,12 +138,6 @@ mod tests {
 
     proptest! {
         #[test]
-        fn dates_round_trip(secs in 0i64..4_000_000_000) {
-            let t = Timestamp::from_micros(secs * 1_000_000 + 7);
-            prop_assert_eq!(CivilTime::from_timestamp(t).timestamp(), Some(t));
-        }
-
-        #[test]
         fn next_active_returns_working_time(seed: u64, secs in 1_700_000_000i64..1_800_000_000) {
             let schedule = WorkSchedule::random(&mut Rng::new(seed));
             let t = Timestamp::from_micros(secs * 1_000_000);
@@ -219,10 +149,11 @@ mod tests {
 
     #[test]
     fn known_dates() {
-        let t = CivilTime::parse("2026-03-02T09:00:00Z").and_then(CivilTime::timestamp).unwrap();
+        let t = parse("2026-03-02T09:00:00Z").unwrap();
         assert_eq!(t.secs(), 1_772_442_000);
         assert!(!is_weekend(day(t)) && is_weekend(day(t) - 1) && is_weekend(day(t) - 2));
-        assert_eq!(CivilTime::parse("2026-02-30").and_then(CivilTime::timestamp), None);
+        assert_eq!(parse("2026-02-30"), None);
+        assert_eq!(parse("2026-03-02 09:00"), Some(t));
         assert!((hour_of_day(t) - 9.0).abs() < 1e-9);
         assert!(activity_level(t) > 4.0 * activity_level(t.plus_secs(-6.0 * 3600.0)));
     }

@@ -3,7 +3,7 @@
 
 pub(crate) mod campaign;
 
-use super::calendar::CivilTime;
+use super::calendar;
 use campaign::Campaign;
 use domain::Timestamp;
 
@@ -106,7 +106,7 @@ impl Scenario {
             "seed" => self.seed = parse_value(value, "an integer")?,
             "start" => {
                 let expected = "a time such as 2026-03-02T09:00:00Z";
-                let start = CivilTime::parse(value).and_then(CivilTime::timestamp);
+                let start = calendar::parse(value);
                 self.start = start.ok_or_else(|| Error::Value { expected, value: value.into() })?;
             }
             "duration" => self.duration = parse_seconds(value)?,

@@ -440,11 +440,11 @@ fn write_scores(
     for (row, result) in scored.iter().enumerate() {
         let id =
             row_column.map_or_else(|| row.to_string(), |column| sheet.cell(row, column).to_owned());
-        let label = files::quote_cell(sheet.cell(row, label));
+        let label = formatting::csv_cell(sheet.cell(row, label));
         write!(
             out,
             "{},{label},{},{}",
-            files::quote_cell(&id),
+            formatting::csv_cell(&id),
             result.score,
             u8::from(result.flagged)
         )?;
@@ -456,7 +456,7 @@ fn write_scores(
         }
         match predictions.map(|all| &all[row]) {
             Some(Some(best)) => {
-                write!(out, ",{},{:.4}", files::quote_cell(&best.class), best.mean)?
+                write!(out, ",{},{:.4}", formatting::csv_cell(&best.class), best.mean)?
             }
             Some(None) => write!(out, ",,")?,
             None => {}

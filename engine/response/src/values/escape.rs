@@ -2,6 +2,7 @@
 
 use super::{Error, Segment, VariableScope, segments};
 use crate::document::Variable;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
 
 /// The escaping rules for one kind of text.
@@ -78,14 +79,9 @@ impl Escaper for Url {
 }
 
 pub fn percent_encode(value: &str) -> String {
-    let encode = |byte: u8| {
-        if byte.is_ascii_alphanumeric() || b"-._~:".contains(&byte) {
-            char::from(byte).to_string()
-        } else {
-            format!("%{byte:02X}")
-        }
-    };
-    value.bytes().map(encode).collect()
+    const RESERVED: &AsciiSet =
+        &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~').remove(b':');
+    utf8_percent_encode(value, RESERVED).to_string()
 }
 
 /// JSON escaping. Outside a string, numbers, booleans and dictionaries are inserted bare, and other

@@ -143,10 +143,7 @@ impl StoryRunner<'_> {
                 let world = &self.net.world;
                 world.sites[world.popularity.sample(self.rng)].name.to_string()
             }
-            "date" => {
-                let date = crate::calendar::CivilTime::from_timestamp(self.at);
-                format!("{:04}-{:02}-{:02}", date.year, date.month, date.day)
-            }
+            "date" => crate::calendar::civil(self.at).date().to_string(),
             // An organization-wide choice, such as a product or version that all machines share.
             _ if name.starts_with("our ") => {
                 let words: Vec<&str> = name[4..].split('/').collect();

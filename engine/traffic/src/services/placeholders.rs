@@ -12,14 +12,11 @@
 //! Values are not escaped. An unknown placeholder is left unchanged, which a test detects.
 
 use super::staff::Staff;
-use crate::calendar::CivilTime;
+use crate::calendar::civil;
 use crate::distributions::between;
 use crate::names;
 use domain::Timestamp;
 use domain::entropy::Rng;
-
-const MONTHS: [&str; 12] =
-    ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 const ALPHABETS: [(&str, &[u8]); 4] = [
     ("hex", b"0123456789abcdef"),
@@ -81,17 +78,15 @@ impl Scope<'_> {
     }
 
     fn time(&self, name: &str) -> Option<String> {
-        let CivilTime { year, month, day, hour, minute, second, micros } =
-            CivilTime::from_timestamp(self.now);
-        let clock = || format!("{hour:02}:{minute:02}:{second:02}");
-        Some(match name {
-            "time" => format!("{year}-{month:02}-{day:02}T{}", clock()),
-            "ms" => format!("{:03}", micros / 1_000),
-            "us" => format!("{micros:06}"),
-            "epoch" => (self.now.micros() / 1_000).to_string(),
-            "clf" => format!("{day:02}/{}/{year}:{} +0000", MONTHS[month as usize - 1], clock()),
+        let format = match name {
+            "time" => "%FT%T",
+            "ms" => "%3f",
+            "us" => "%6f",
+            "clf" => "%d/%b/%Y:%T +0000",
+            "epoch" => return Some(self.now.millis().to_string()),
             _ => return None,
-        })
+        };
+        Some(civil(self.now).strftime(format).to_string())
     }
 
     fn random(&self, name: &str, rng: &mut Rng) -> Option<String> {

@@ -1,9 +1,9 @@
 //! The Linux authentication log as written by sshd, PAM, sudo and cron, in RFC 3164 format (as in
 //! `/var/log/auth.log`, without a year) or RFC 5424 format.
 
-use super::line::{hex, int, ip, iso, padded, put};
+use super::line::{hex, int, ip, iso, put};
 use super::{Label, Writer};
-use crate::calendar::CivilTime;
+use crate::calendar::civil;
 use crate::record::{Auth, AuthEvent, RecordBody, TrafficRecord};
 use domain::Timestamp;
 use std::io::{self, Write};
@@ -60,10 +60,6 @@ fn program(event: &AuthEvent) -> &'static str {
 }
 
 fn header(line: &mut Vec<u8>, rfc: SyslogFormat, time: Timestamp, auth: &Auth) {
-    const MONTHS: [&[u8]; 12] = [
-        b"Jan ", b"Feb ", b"Mar ", b"Apr ", b"May ", b"Jun ", b"Jul ", b"Aug ", b"Sep ", b"Oct ",
-        b"Nov ", b"Dec ",
-    ];
     let program = program(&auth.event).as_bytes();
     if rfc == SyslogFormat::Rfc5424 {
         // Facility 10 (authpriv) with severity 6 (info), or 5 (notice) for PAM failures and sudo.
@@ -76,17 +72,7 @@ fn header(line: &mut Vec<u8>, rfc: SyslogFormat, time: Timestamp, auth: &Auth) {
         return;
     }
 
-    let civil = CivilTime::from_timestamp(time);
-    line.extend_from_slice(MONTHS[(civil.month as usize + 11) % 12]);
-    if civil.day < 10 {
-        line.push(b' ');
-    }
-    int(line, civil.day.into());
-    for (before, n) in [(b' ', civil.hour), (b':', civil.minute), (b':', civil.second)] {
-        line.push(before);
-        padded(line, n.into(), 2);
-    }
-
+    line.extend_from_slice(civil(time).strftime("%b %e %T").to_string().as_bytes());
     put(line, &[b" ", auth.host.as_bytes(), b" ", program]);
     // sudo's own line has no PID.
     if !matches!(auth.event, AuthEvent::Sudo { .. }) {

@@ -1,7 +1,7 @@
 //! Appends integers, times, addresses and JSON strings to a line buffer. The digits are
 //! written directly, because `fmt` would dominate the generator's run time.
 
-use crate::calendar::CivilTime;
+use crate::calendar::civil;
 use domain::Timestamp;
 use std::io::Write;
 use std::net::IpAddr;
@@ -115,20 +115,7 @@ pub(super) fn json(line: &mut Vec<u8>, value: &str) {
 
 /// Appends a time as `2026-03-02T09:00:00.000000`, without a zone.
 pub(crate) fn iso(line: &mut Vec<u8>, time: Timestamp) {
-    let civil = CivilTime::from_timestamp(time);
-    let parts = [
-        (civil.year as u64, 4, b'-'),
-        (civil.month.into(), 2, b'-'),
-        (civil.day.into(), 2, b'T'),
-        (civil.hour.into(), 2, b':'),
-        (civil.minute.into(), 2, b':'),
-        (civil.second.into(), 2, b'.'),
-    ];
-    for (n, width, after) in parts {
-        padded(line, n, width);
-        line.push(after);
-    }
-    padded(line, civil.micros.into(), 6);
+    line.extend_from_slice(format!("{:.6}", civil(time)).as_bytes());
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 
 use super::line::{hex, int, ip, join, micros, seconds};
 use super::{Label, Labelling, Writer, ZeekLog, ground_truth, reason_phrase};
-use crate::calendar::CivilTime;
+use crate::calendar::civil;
 use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord, Uid, base62};
 use crate::world::is_local;
 use domain::Timestamp;
@@ -69,8 +69,7 @@ impl ZeekTsv {
 }
 
 fn stamp(time: Timestamp) -> String {
-    let CivilTime { year, month, day, hour, minute, second, .. } = CivilTime::from_timestamp(time);
-    format!("{year:04}-{month:02}-{day:02}-{hour:02}-{minute:02}-{second:02}")
+    civil(time).strftime("%F-%H-%M-%S").to_string()
 }
 
 impl Writer for ZeekTsv {

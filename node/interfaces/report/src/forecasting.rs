@@ -198,8 +198,8 @@ pub fn percent(level: f64) -> f64 {
 
 /// Returns one CSV row per forecast step.
 pub fn rows(result: &SeriesForecast, grid: Grid) -> String {
-    let series = quote_field(&result.window.series);
-    let origin = quote_field(&result.window.origin);
+    let series = formatting::csv_cell(&result.window.series);
+    let origin = formatting::csv_cell(&result.window.origin);
     let mut text = String::new();
     for (step, mean) in result.forecast.mean.iter().enumerate() {
         let time = result.window.format_time(grid, result.forecast.time(step));
@@ -210,14 +210,6 @@ pub fn rows(result: &SeriesForecast, grid: Grid) -> String {
         text.push('\n');
     }
     text
-}
-
-fn quote_field(field: &str) -> String {
-    if field.contains(['"', ',', '\n', '\r']) {
-        format!("\"{}\"", field.replace('"', "\"\""))
-    } else {
-        field.to_owned()
-    }
 }
 
 /// Backtest results for several series, with each metric averaged over the series.

@@ -168,11 +168,3 @@ pub fn events(table: &TableFile, path: &Path) -> Result<Vec<Arc<EventBatch>>> {
     }
     Ok(batches)
 }
-
-pub fn quote_cell(cell: &str) -> Cow<'_, str> {
-    if cell.contains([',', '"', '\n']) {
-        Cow::Owned(format!("\"{}\"", cell.replace('"', "\"\"")))
-    } else {
-        Cow::Borrowed(cell)
-    }
-}
