@@ -12,6 +12,7 @@ mod actuators;
 mod auth;
 mod bad_disks;
 mod clients;
+mod collection;
 mod convergence;
 mod edge_node;
 mod environment;
@@ -115,6 +116,7 @@ pub struct InProcessWorld {
     /// The findings from the time of healing that some node may still lack.
     unconverged: Option<Vec<ReplicatedFinding>>,
     segments_at_healing: BTreeSet<OsString>,
+    sightings: collection::Sightings,
 }
 
 /// Runs a plan.
@@ -177,6 +179,7 @@ impl InProcessWorld {
             unconverged: None,
             edge: None,
             segments_at_healing: BTreeSet::new(),
+            sightings: BTreeMap::new(),
         })
     }
 
@@ -247,6 +250,7 @@ impl InProcessWorld {
             ScheduledEvent::Poll => {
                 self.poll_nodes();
                 self.poll_convergence();
+                self.poll_collection();
                 self.push(self.now + POLL_INTERVAL, ScheduledEvent::Poll);
             }
         }
@@ -263,6 +267,7 @@ impl InProcessWorld {
             return;
         }
 
+        self.poll_collection();
         let killed = self.hosts[node].kill(termination);
         self.check_harness(killed);
         self.check_encryption(node);
@@ -330,15 +335,20 @@ impl InProcessWorld {
     fn record_ownership(&mut self, node: usize, leases: &BTreeMap<u32, u64>) {
         for (&workload, &epoch) in leases {
             let mut observer = lock(&self.env.observer);
-            if observer.committed.acted.insert(workload, (epoch, node)) == Some((epoch, node)) {
+            let previous = observer.committed.acted.insert(workload, (epoch, node));
+            if previous == Some((epoch, node)) {
                 continue;
             }
-
             observer.record(node, JournalEvent::Effect { workload, epoch });
-            let accepted = self.fences.admit(workload, epoch).is_ok();
-            observer.record(node, JournalEvent::Received { workload, epoch, accepted });
-            if !accepted {
-                observer.record(node, JournalEvent::Sometimes("stale-owner-refused"));
+
+            // The network has delayed an action of the previous owner until after this one.
+            let delayed = previous.filter(|(earlier, _)| *earlier < epoch);
+            for (epoch, sender) in [(epoch, node)].into_iter().chain(delayed) {
+                let accepted = self.fences.admit(workload, epoch).is_ok();
+                observer.record(sender, JournalEvent::Received { workload, epoch, accepted });
+                if !accepted {
+                    observer.record(sender, JournalEvent::Sometimes("stale-owner-refused"));
+                }
             }
         }
 

@@ -304,9 +304,9 @@ const REAL_COMPONENT_INVARIANTS: &[&str] = &[
 /// Invariants checked in the in-process world. Those about active bundles are excluded, because all
 /// nodes there use one fixed bundle regardless of the control log.
 const IN_PROCESS_INVARIANTS: &[&str] = &[
-    "R1", "R2", "R3", "R4", "R6", "C3", "C4", "C5", "E1", "E2", "E3", "E4", "D1", "D2", "D3", "T1",
-    "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "P4", "X1", "X2", "I1", "I2", "I3", "S1", "S2",
-    "N1", "N2", "Q1", "Q2", "V1", "V2", "G1",
+    "R1", "R2", "R3", "R4", "R6", "C3", "C4", "C5", "C6", "E1", "E2", "E3", "E4", "D1", "D2", "D3",
+    "T1", "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "P4", "X1", "X2", "I1", "I2", "I3", "S1",
+    "S2", "N1", "N2", "Q1", "Q2", "V1", "V2", "G1",
 ];
 
 const IN_PROCESS_GOALS: &[&str] = &[

@@ -62,10 +62,7 @@ impl Run {
     /// Runs a plan and evaluates it. A panic in the code under test violates X1.
     pub fn execute(plan: &Plan, experiment: &Experiment) -> Self {
         let ran = catch_unwind(AssertUnwindSafe(|| match plan.world {
-            WorldKind::InProcess => in_process::run(plan).unwrap_or_else(|error| RunOutcome {
-                skipped: vec![format!("failed to form the cluster: {error}")],
-                ..RunOutcome::default()
-            }),
+            WorldKind::InProcess => in_process::run(plan).unwrap_or_else(|error| unformed(&error)),
             _ => VirtualWorld::new(plan).run(),
         }));
 
@@ -133,6 +130,19 @@ impl Run {
         let broken = self.results.iter().filter(|(_, result)| result.is_broken());
         broken.min_by_key(|(_, result)| result.broken_at()).map(|(id, result)| (*id, result))
     }
+}
+
+/// Returns the outcome of a run whose cluster did not form. No fault has begun by then, so a node
+/// that hangs has a bug.
+fn unformed(error: &in_process::Error) -> RunOutcome {
+    let message = format!("failed to form the cluster: {error}");
+    let mut outcome = RunOutcome::default();
+    if matches!(error, in_process::Error::Timeout { .. }) {
+        outcome.journal.record(0, None, JournalEvent::Broken { invariant: "X1", message });
+    } else {
+        outcome.skipped.push(message);
+    }
+    outcome
 }
 
 fn panic_message(panic: &(dyn std::any::Any + Send)) -> String {

@@ -144,6 +144,7 @@ impl InProcessWorld {
         self.check_harness(wiped);
         self.faults.bad_disks.zombies.remove(&node);
         self.faults.bad_disks.corrupted.remove(&node);
+        self.forget_sightings(node);
         self.record(node, JournalEvent::DiskReplaced);
     }
 

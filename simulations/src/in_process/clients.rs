@@ -27,6 +27,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::{Instant, sleep, sleep_until};
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
+const ANSWER_STREAM: u64 = 122;
+
 /// State shared by all clients.
 pub struct ClientContext {
     pub plan: Arc<Plan>,
@@ -133,6 +136,9 @@ impl Client {
         let mut unknown = false;
         let result = loop {
             match self.attempt(&message, &operation, attempt).await {
+                AttemptResult::Done(_) if self.loses_answer(&message, number, attempt) => {
+                    unknown = true;
+                }
                 AttemptResult::Done(result) => break result,
                 AttemptResult::Retry => {}
                 AttemptResult::Unknown => unknown = true,
@@ -149,6 +155,13 @@ impl Client {
             sleep(RETRY_DELAY).await;
         };
         self.record(JournalEvent::Completed { op, result });
+    }
+
+    /// Returns whether the answer to a command is lost, so that the client sends it again.
+    fn loses_answer(&self, message: &ControlRequest, number: u32, attempt: u64) -> bool {
+        let plan = &self.context.plan;
+        let drawn = plan.draw(ANSWER_STREAM, operation_id(self.client, number), attempt);
+        matches!(message, ControlRequest::Propose(_)) && unit(drawn) < plan.tuning.answers_lost
     }
 
     /// Derives the client's `number`-th request, and its description for the journal.

@@ -153,6 +153,14 @@ impl RaftFiles {
 /// difference.
 const VERIFY_ONE_IN: u64 = 512;
 
+/// Sampling interval for comparing the control log with its snapshot. Nodes take theirs so rarely
+/// that most runs would see none.
+const SNAPSHOT_ONE_IN: u64 = 64;
+
+fn survives_snapshot(log: &ControlLog) -> bool {
+    log.encode().and_then(|bytes| ControlLog::decode(&bytes)).is_ok_and(|copy| copy == *log)
+}
+
 impl LogObserver {
     /// Creates an observer for a process whose state machine was opened at index `applied`.
     pub fn new(
@@ -222,6 +230,10 @@ impl RaftObserver for LogObserver {
         observer.record(self.node, JournalEvent::Applied { index, chain: *chain });
         if observer.committed.is_first(index, *chain) {
             observer.record_entry(index, requests, replies, log);
+            if index.is_multiple_of(SNAPSHOT_ONE_IN) && !survives_snapshot(log) {
+                let message = format!("a snapshot after log entry {index} has another state");
+                observer.record(self.node, JournalEvent::Broken { invariant: "X3", message });
+            }
         }
     }
 

@@ -11,7 +11,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
     check,
 };
 
-/// Reports the checks that the virtual world made during the run. Each collection is one case.
+/// Reports the checks that the harness made during the run. Each collection is one case.
 /// A `Sometimes` entry of the run's journal marks a situation that was reached without a violation.
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match &entry.event {
