@@ -245,6 +245,7 @@ impl World {
             findings: self.storage(name)?,
             wall: wall(),
             profile: TimingProfile::LAN,
+            snapshot_every: cluster::consensus::limits::ENTRIES_PER_SNAPSHOT,
             seeds: if bootstrap { vec![] } else { vec!["eu-1".into()] },
             data: Arc::new(NoopHandler),
             bulk: Arc::new(NoopHandler),

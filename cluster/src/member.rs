@@ -90,6 +90,8 @@ pub struct MemberDeps {
     pub wall: WallClock,
     /// The Raft timeouts.
     pub profile: TimingProfile,
+    /// The number of log entries between Raft snapshots.
+    pub snapshot_every: u64,
     /// Addresses of existing members. Empty for the node that bootstraps the cluster.
     pub seeds: Vec<String>,
     /// Serves the data lane.
@@ -226,7 +228,7 @@ impl Member {
             let MemberDeps { transport, profile, nonce, .. } = deps;
             transport.set_node_id(me.id);
             let links = Arc::new(RaftLinks::new(Arc::clone(&transport)));
-            let config = ConsensusConfig::new(me.id, profile);
+            let config = ConsensusConfig::new(me.id, profile).with_snapshots(deps.snapshot_every);
             let consensus = Consensus::start(config, deps.storage, links.clone()).await?;
             let replication = new_replication(&me, deps.findings, deps.wall, &transport);
 

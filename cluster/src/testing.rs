@@ -100,6 +100,7 @@ impl TestNetwork {
             findings: replication::ReplicaStorage::open(dir, CLUSTER, fatal).unwrap(),
             wall: Arc::new(|| domain::Timestamp::from_micros(1_000_000)),
             profile: TimingProfile::LAN,
+            snapshot_every: crate::consensus::limits::ENTRIES_PER_SNAPSHOT,
             seeds,
             data: Arc::new(NoopHandler),
             bulk,

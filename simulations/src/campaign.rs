@@ -1,11 +1,10 @@
 //! Runs an experiment with many seeds in parallel.
 //!
 //! Each seed expands the experiment into a plan for one run, and the runs together are a
-//! *campaign*. A *coverage goal* (`sometimes`) is a situation, such as a split vote, that at least
-//! one run should reach.
+//! *campaign*.
 
-use crate::experiment::{Experiment, Limit, SeedRange};
-use crate::invariants::{CheckResult, SOMETIMES, is_observable};
+use crate::experiment::{Experiment, Limit, SOMETIMES, SeedRange, WorldKind};
+use crate::invariants::CheckResult;
 use crate::plan::{Plan, expand};
 use crate::run::{OperationCounts, Run, RunVerdict};
 use domain::lock;
@@ -36,7 +35,7 @@ pub struct Campaign {
     pub inconclusive_reasons: BTreeMap<String, u64>,
     pub tally: OperationCounts,
     /// Total simulated time, in microseconds.
-    pub virtual_time: u64,
+    pub simulated_time: u64,
     pub steps: u64,
     /// The limit that aborted the campaign before its last seed, if any.
     pub aborted_by: Option<Limit>,
@@ -45,7 +44,7 @@ pub struct Campaign {
 impl Campaign {
     pub fn add(&mut self, run: Run) {
         self.seeds += 1;
-        self.virtual_time += run.plan.end();
+        self.simulated_time += run.plan.end();
         self.steps += run.steps;
         for (id, result) in &run.results {
             if let CheckResult::Held(cases) = result {
@@ -100,9 +99,10 @@ impl Campaign {
     /// Returns the coverage goals that the experiment requires and no seed reached.
     pub fn missed_goals(&self, experiment: &Experiment) -> Vec<&'static str> {
         let is_required = |id| experiment.invariants.sometimes.iter().any(|goal| goal == id);
-        let goals = SOMETIMES.iter().map(|(id, _)| *id);
-        let goals = goals.filter(|id| is_required(*id) && is_observable(id, experiment.world));
-        goals.filter(|id| !self.sometimes.contains_key(id)).collect()
+        let is_in_process = experiment.world != WorldKind::Processes;
+        let observable = SOMETIMES.iter().filter(|goal| is_in_process || goal.is_external);
+        let ids = observable.map(|goal| goal.id);
+        ids.filter(|id| is_required(*id) && !self.sometimes.contains_key(id)).collect()
     }
 
     pub fn verdict(&self, experiment: &Experiment) -> RunVerdict {

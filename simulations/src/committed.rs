@@ -38,8 +38,6 @@ pub struct Assignment {
 pub struct CommittedState {
     /// The hash chain value after each entry, starting at index 1.
     chains: Vec<u64>,
-    /// Active bundle version and epoch, by region.
-    active_bundles: Vec<(u64, u64)>,
     /// By workload.
     pub owners: BTreeMap<u32, Assignment>,
     /// Applied writes, and the last value of each key.
@@ -74,15 +72,13 @@ impl CommittedState {
 
     /// Returns the journal events for a request that is applied for the first time.
     ///
-    /// `log` is the state after the request, `regions` are the plan's regions, and `index_of` maps
-    /// a node ID to its index in the plan.
+    /// `log` is the state after the request, and `index_of` maps a node ID to its index in the plan.
     pub fn record_applied(
         &mut self,
         index: u64,
         request: &CommandRequest,
         reply: &CommandReply,
         log: &ControlLog,
-        regions: &[String],
         index_of: impl Fn(u64) -> Option<usize>,
     ) -> Vec<JournalEvent> {
         let mut events = Vec::new();
@@ -91,7 +87,7 @@ impl CommittedState {
         {
             events.push(write);
         }
-        // Only the commands that wake the log's watchers can change epochs, bundles or owners.
+        // Only the commands that wake the log's watchers can change epochs or owners.
         if !request.command.is_watched() {
             return events;
         }
@@ -100,16 +96,6 @@ impl CommittedState {
             && self.epochs.insert((request.client, request.sequence))
         {
             events.push(JournalEvent::Epoch { epoch: *epoch });
-        }
-
-        self.active_bundles.resize(regions.len(), (0, 0));
-        for (region, name) in regions.iter().enumerate() {
-            let version = log.bundles().used_in(name).unwrap_or_default();
-            let epoch = log.bundles().epoch();
-            if self.active_bundles[region] != (version, epoch) {
-                self.active_bundles[region] = (version, epoch);
-                events.push(JournalEvent::Uses { region, version, epoch });
-            }
         }
 
         if let Command::AssignWorkload { workload, .. } = &request.command

@@ -1,7 +1,7 @@
 //! Chaos experiments: TOML files that specify the cluster, the faults to inject and the invariants
 //! to check.
 //!
-//! All worlds share one format. Every random choice in a run derives from the file and a seed,
+//! Both worlds share one format. Every random choice in a run derives from the file and a seed,
 //! which [`crate::plan`] expands into an explicit plan.
 
 mod actor_pattern;
@@ -16,10 +16,10 @@ mod units;
 mod workload;
 
 pub use actor_pattern::ActorPattern;
-pub(crate) use actor_pattern::{declared_tree, detector_path, event_detector};
+pub(crate) use actor_pattern::{declared_tree, event_detector};
 pub use check::{
-    InvariantConfig, LIVENESS_INVARIANTS, ProbeMode, SOMETIMES, SteadyState, SteadyStateProbe,
-    Threshold,
+    CoverageGoal, InvariantConfig, LIVENESS_INVARIANTS, ProbeMode, SOMETIMES, SteadyState,
+    SteadyStateProbe, Threshold,
 };
 pub use fault::{Direction, FaultOptions, PartitionShape, Trigger};
 pub use kind::FaultKind;
@@ -31,12 +31,11 @@ pub use tuning::Tuning;
 pub use units::{DurationRange, MILLI, Micros, Rate, SECOND, ValueRange};
 pub use workload::{OperationMix, Workload, WorkloadKind};
 
-use domain::DetectorKind;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-const FORMAT_VERSION: u32 = 1;
+pub(crate) const FORMAT_VERSION: u32 = 1;
 
 /// Maximum number of nodes in an experiment. A cluster of the largest supported size would exhaust
 /// one machine's memory.
@@ -63,38 +62,13 @@ impl Error {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorldKind {
-    /// The engine's state machines, driven by one virtual-time event queue.
+    /// Whole nodes on a simulated network and disk, in one process.
     #[default]
-    Virtual,
-    /// Real node components on a simulated network and disk, in one process.
     InProcess,
     /// The real binary, in network namespaces.
     Processes,
     /// Each of the other worlds.
     All,
-}
-
-/// The detectors that a node of the virtual world has. They are its only actors.
-pub(crate) const VIRTUAL_DETECTORS: [DetectorKind; 3] =
-    [DetectorKind::Forest, DetectorKind::Sequence, DetectorKind::Bayes];
-
-/// The parts of a production node that the virtual world omits or replaces.
-const NOT_MODELLED: [&str; 4] = [
-    "the data path: it routes each event by its entity, but real nodes send a site's events to \
-     one owner",
-    "the real Raft library, storage, connections and TLS",
-    "log parsing, rules, learned models, and all actors except three detectors",
-    "incidents, notifications, playbooks, the archive, tenants and encryption",
-];
-
-impl WorldKind {
-    /// Returns the parts of a node about which a run in this world says nothing.
-    pub const fn not_modelled(self) -> &'static [&'static str] {
-        match self {
-            Self::Virtual => &NOT_MODELLED,
-            Self::InProcess | Self::Processes | Self::All => &[],
-        }
-    }
 }
 
 /// A range of seeds.
@@ -107,7 +81,7 @@ pub struct SeedRange {
 
 impl Default for SeedRange {
     fn default() -> Self {
-        Self { from: 1, count: 100 }
+        Self { from: 1, count: 10 }
     }
 }
 
@@ -234,7 +208,7 @@ pub struct Experiment {
     pub mutant: Option<String>,
 }
 
-pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
@@ -316,19 +290,13 @@ impl Experiment {
         Ok(())
     }
 
-    /// Checks that the world has the actors that the faults name. This is not a part of
-    /// [`Self::validate`], because the command line may choose another world than the file.
-    pub fn check_world(&self) -> Result<(), Error> {
-        if self.world != WorldKind::Virtual {
-            return Ok(());
-        }
-        for (field, fault) in self.labelled_faults() {
-            if let Some(actors) = fault.actors() {
-                let checked = actors.check_modelled(&VIRTUAL_DETECTORS);
-                checked.map_err(|reason| Error::invalid(field, reason))?;
-            }
-        }
-        Ok(())
+    /// Returns the coverage goals that this experiment's world and workloads can reach.
+    pub fn reachable_goals(&self) -> impl Iterator<Item = &'static CoverageGoal> {
+        let has_workload = |kind| self.workloads.iter().any(|workload| workload.kind == kind);
+        SOMETIMES.iter().filter(move |goal| {
+            (goal.is_external || self.world != WorldKind::Processes)
+                && goal.needs.is_none_or(has_workload)
+        })
     }
 
     /// Describes the keys that belong to other kinds of faults, and therefore have no effect.

@@ -14,6 +14,7 @@ mod bad_disks;
 mod clients;
 mod collection;
 mod convergence;
+mod datagrams;
 mod edge_node;
 mod environment;
 mod faults;
@@ -27,7 +28,10 @@ mod process;
 mod responder;
 mod scenarios;
 mod setup;
+mod states;
 mod stepping;
+
+pub use states::{NodeState, states};
 
 use crate::committed::digest_prefix;
 use crate::experiment::Trigger;
@@ -35,8 +39,8 @@ use crate::ingest;
 use crate::intruders::Intruders;
 use crate::journal::{Journal, JournalEvent};
 use crate::plan::{FaultAction, MILLI, Micros, Plan, SECOND};
+use crate::run::RunOutcome;
 use crate::schedule::{self, FaultInjector as _, Termination};
-use crate::world::{Lifecycle, NodeState, RunOutcome};
 use clients::ClientContext;
 use cluster::coordinator::SharedFence;
 use coordination::findings::{ReplicatedFinding, TriageState};
@@ -87,6 +91,8 @@ enum ScheduledEvent {
     /// The next attempt of the `Intruders` or `BadInput` fault with this index.
     Attempt(usize),
     Edge(edge_node::EdgeEvent),
+    /// Sends a datagram to each node, and again after this interval.
+    Datagrams(Micros),
 }
 
 pub struct InProcessWorld {
@@ -129,14 +135,6 @@ pub fn run(plan: &Plan) -> Result<RunOutcome, Error> {
     world.set_up()?;
     world.run_until(plan.end());
     Ok(world.finish())
-}
-
-/// Runs a plan up to `until` and returns the state of every node.
-pub fn states(plan: &Plan, until: Micros) -> Result<Vec<NodeState>, Error> {
-    let mut world = InProcessWorld::new(plan).map_err(Error::Harness)?;
-    world.set_up()?;
-    world.run_until(until);
-    Ok(world.hosts.iter().map(|host| world.node_state(host)).collect())
 }
 
 /// Extends the hash of a run's network trace with its journal.
@@ -183,26 +181,6 @@ impl InProcessWorld {
         })
     }
 
-    fn node_state(&self, host: &Host) -> NodeState {
-        let name = self.env.plan.nodes[host.index].name.clone();
-        let lifecycle = match (host.is_up(), host.paused) {
-            (false, _) => Lifecycle::Down,
-            (true, Some(_)) => Lifecycle::Paused,
-            (true, None) => Lifecycle::Up,
-        };
-        let state = NodeState { name, lifecycle, ..NodeState::default() };
-
-        let Some(status) = host.with_node(|node| node.member.status()) else { return state };
-        NodeState {
-            term: status.term,
-            leads: self.leader_terms[host.index].is_some(),
-            applied: status.applied,
-            acting: self.acting[host.index],
-            findings: status.threats.records as usize,
-            ..state
-        }
-    }
-
     /// Schedules an event, at the earliest for the next tick.
     fn push(&mut self, at: Micros, due: ScheduledEvent) {
         self.order += 1;
@@ -246,6 +224,7 @@ impl InProcessWorld {
                 self.heal();
             }
             ScheduledEvent::Edge(event) => self.handle_edge_event(event),
+            ScheduledEvent::Datagrams(interval) => self.send_datagrams(interval),
             ScheduledEvent::Attempt(fault) => self.next_attempt(fault),
             ScheduledEvent::Poll => {
                 self.poll_nodes();
@@ -416,6 +395,8 @@ impl InProcessWorld {
             self.record_final_state(host);
         }
         self.check_supervision_trees();
+        self.record_mailbox_peaks();
+        self.check_datagram_counts();
         self.check_segment_copies();
 
         let shown = crate::analyst::shown_incidents(&lock(&self.env.observer).journal);

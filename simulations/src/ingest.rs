@@ -216,7 +216,7 @@ pub fn verdict_counts(plan: &Plan, findings: &[ReplicatedFinding]) -> Vec<Journa
         let host = host_of(&finding.entity);
         for (log, verdicts) in finding.verdicts_by_source() {
             let Some(&source) = logs.get(&log) else { continue };
-            all.push(JournalEvent::Counted { host, known_bad: false, source, verdicts });
+            all.push(JournalEvent::Counted { host, source, verdicts });
         }
     }
     all

@@ -10,10 +10,10 @@ mod actions_at_most_once;
 mod actor_recovery;
 mod authentication;
 mod availability;
-mod bundles_in_use;
 mod certificate_rotation;
 mod convergence;
 mod counts_once;
+mod current_owners;
 mod detector_recovery;
 mod durable_before_ack;
 mod durable_comments;
@@ -23,11 +23,11 @@ mod effects_in_order;
 mod events_in_order;
 mod every_event_scored;
 mod informed_closings;
+mod inline;
 mod model_rollback;
 mod monotonic_epochs;
 mod no_crashes;
 mod no_lost_writes;
-mod no_resurrection;
 mod one_history;
 mod one_owner;
 mod quarantine;
@@ -36,14 +36,10 @@ mod registry_linearizable;
 mod rule_fallback;
 mod runs_terminate;
 mod scored_once;
-mod shedding_counted;
 mod stable_incident_ids;
 mod stale_replies;
 mod two_of_three;
 mod undo_on_request;
-mod whole_node;
-
-pub use crate::experiment::SOMETIMES;
 
 use crate::experiment::{InvariantConfig, WorldKind};
 use crate::journal::{Journal, JournalEntry, JournalEvent, PlaybookEvent};
@@ -206,14 +202,6 @@ impl CheckContext<'_> {
         up
     }
 
-    /// Returns whether every update must have reached all nodes by the end. Dropped gossip is
-    /// repaired only by anti-entropy, which needs enough rounds.
-    fn must_converge(&self) -> bool {
-        let tuning = &self.plan.tuning;
-        tuning.gossip_forgotten <= 0.0
-            || self.plan.heal >= ANTI_ENTROPY_ROUNDS * tuning.compare_every
-    }
-
     /// Returns the nodes that have been up, with all links healed, for at least the bound.
     fn settled_nodes(&self) -> BTreeSet<u32> {
         let up = (0u32..).zip(self.up_at_end());
@@ -222,13 +210,6 @@ impl CheckContext<'_> {
             .collect()
     }
 }
-
-/// Number of anti-entropy rounds after which an update has reached all nodes.
-///
-/// When each node syncs with a random peer, the number of nodes that lack an update more than
-/// halves per round (Demers et al., "Epidemic algorithms for replicated database maintenance", PODC
-/// 1987). The value allows for some of nine nodes being down.
-const ANTI_ENTROPY_ROUNDS: Micros = 6;
 
 macro_rules! catalogue {
     ($($module:ident,)+ ; $($other:path,)+) => {
@@ -241,12 +222,11 @@ catalogue![
     no_lost_writes,
     one_history,
     durable_before_ack,
-    bundles_in_use,
+    current_owners,
     model_rollback,
     monotonic_epochs,
     convergence,
     durable_triage,
-    no_resurrection,
     counts_once,
     durable_comments,
     stable_incident_ids,
@@ -263,7 +243,6 @@ catalogue![
     actor_recovery,
     stale_replies,
     queues_bounded,
-    shedding_counted,
     quarantine,
     authentication,
     certificate_rotation,
@@ -273,16 +252,18 @@ catalogue![
     no_crashes,
     availability,
     ;
-    whole_node::DETACHED_RESPONSE,
-    whole_node::COMPLETE_SEARCH,
-    whole_node::ARCHIVE_REPAIR,
-    whole_node::BREAK_IN_REPORTED,
-    whole_node::BREAK_IN_AMID_NOISE,
-    whole_node::TENANT_ISOLATION,
-    whole_node::TENANT_FAIRNESS,
-    whole_node::LASTING_ERASURE,
-    whole_node::SEALED_DISK,
-    whole_node::EDGE_DELIVERY,
+    inline::NO_RESURRECTION,
+    inline::SHEDDING_COUNTED,
+    inline::DETACHED_RESPONSE,
+    inline::COMPLETE_SEARCH,
+    inline::ARCHIVE_REPAIR,
+    inline::BREAK_IN_REPORTED,
+    inline::BREAK_IN_AMID_NOISE,
+    inline::TENANT_ISOLATION,
+    inline::TENANT_FAIRNESS,
+    inline::LASTING_ERASURE,
+    inline::SEALED_DISK,
+    inline::EDGE_DELIVERY,
 ];
 
 /// Invariants that can be checked by observing real processes from outside.
@@ -291,61 +272,14 @@ const PROCESS_INVARIANTS: &[&str] = &[
     "X1", "X2",
 ];
 
-/// Invariants about disk contents, which the virtual world does not model.
-const DISK_INVARIANTS: &[&str] = &["E4", "R4"];
-
-/// Invariants about other features that the virtual world lacks: listeners, log bytes, models,
-/// playbooks, incidents and the other services of a node.
-const REAL_COMPONENT_INVARIANTS: &[&str] = &[
-    "R7", "M3", "A1", "A2", "P1", "P2", "P3", "P4", "I1", "I2", "I3", "S1", "S2", "N1", "N2", "Q1",
-    "Q2", "V1", "V2", "G1",
-];
-
-/// Invariants checked in the in-process world. Those about active bundles are excluded, because all
-/// nodes there use one fixed bundle regardless of the control log.
-const IN_PROCESS_INVARIANTS: &[&str] = &[
-    "R1", "R2", "R3", "R4", "R6", "C3", "C4", "C5", "C6", "E1", "E2", "E3", "E4", "D1", "D2", "D3",
-    "T1", "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "P4", "X1", "X2", "I1", "I2", "I3", "S1",
-    "S2", "N1", "N2", "Q1", "Q2", "V1", "V2", "G1",
-];
-
-const IN_PROCESS_GOALS: &[&str] = &[
-    "leader-changed",
-    "split-vote",
-    "stale-owner-refused",
-    "lease-lapsed",
-    "snapshot-installed",
-    "supervisor-escalated",
-    "disk-error-ended-node",
-    "rules-decided",
-    "outcome-unknown",
-    "run-taken-over",
-    "detected-while-detached",
-    "responded-while-detached",
-];
-
-/// Goals about playbooks and sites, which the virtual world lacks.
-const REAL_COMPONENT_GOALS: &[&str] =
-    &["outcome-unknown", "run-taken-over", "detected-while-detached", "responded-while-detached"];
-
-/// Goals that can be observed from outside a process.
-const PROCESS_GOALS: &[&str] = &["leader-changed", "split-vote", "disk-error-ended-node"];
+/// Invariants that need real processes, because all nodes in one process use one fixed bundle.
+const PROCESS_ONLY_INVARIANTS: &[&str] = &["R7"];
 
 pub fn is_checked(id: &str, world: WorldKind) -> bool {
-    match world {
-        WorldKind::Processes => PROCESS_INVARIANTS.contains(&id),
-        WorldKind::InProcess => IN_PROCESS_INVARIANTS.contains(&id),
-        _ => !DISK_INVARIANTS.contains(&id) && !REAL_COMPONENT_INVARIANTS.contains(&id),
-    }
-}
-
-/// Returns whether a world can report a coverage goal, a situation that some run should reach.
-pub fn is_observable(goal: &str, world: WorldKind) -> bool {
-    match world {
-        WorldKind::Processes => PROCESS_GOALS.contains(&goal),
-        WorldKind::InProcess => IN_PROCESS_GOALS.contains(&goal),
-        WorldKind::Virtual => !REAL_COMPONENT_GOALS.contains(&goal),
-        WorldKind::All => true,
+    if world == WorldKind::Processes {
+        PROCESS_INVARIANTS.contains(&id)
+    } else {
+        !PROCESS_ONLY_INVARIANTS.contains(&id)
     }
 }
 
@@ -388,14 +322,8 @@ mod tests {
     fn ids_are_unique_and_lists_use_known_ids() {
         let all: BTreeSet<&str> = CATALOGUE.iter().map(|i| i.id).collect();
         assert_eq!(all.len(), CATALOGUE.len(), "duplicate invariant ID");
-        for list in
-            [PROCESS_INVARIANTS, DISK_INVARIANTS, REAL_COMPONENT_INVARIANTS, IN_PROCESS_INVARIANTS]
-        {
+        for list in [PROCESS_INVARIANTS, PROCESS_ONLY_INVARIANTS] {
             assert!(list.iter().all(|id| all.contains(id)), "{list:?}");
-        }
-        let goals: BTreeSet<&str> = SOMETIMES.iter().map(|(id, _)| *id).collect();
-        for list in [IN_PROCESS_GOALS, REAL_COMPONENT_GOALS, PROCESS_GOALS] {
-            assert!(list.iter().all(|id| goals.contains(id)), "{list:?}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The history of a run as observed by the harness.
 //!
 //! Invariants read only this journal, never the product's reports about itself. The entry format is
-//! the same in every world, and identifies nodes and clients by index. An entry's `subject` is the
+//! the same in both worlds, and identifies nodes and clients by index. An entry's `subject` is the
 //! node or client that it is about, if any.
 
 mod playbook;
@@ -112,10 +112,6 @@ pub enum JournalEvent {
     },
     /// Every running node has all findings that any node had at healing.
     Converged,
-    /// Recorded at healing: the number of heartbeats until enough previously silent voters trust
-    /// each other again.
-    #[serde(rename = "owed")]
-    HeartbeatsOwed(u32),
     Up,
     Down,
     Paused,
@@ -171,13 +167,6 @@ pub enum JournalEvent {
         key: u32,
         value: u64,
     },
-    /// A region's active bundle changed. Recorded once.
-    Uses {
-        region: usize,
-        version: u64,
-        /// The epoch of the last activation.
-        epoch: u64,
-    },
     /// An assignment, activation or rollback received an epoch. Recorded once.
     Epoch {
         epoch: u64,
@@ -217,16 +206,6 @@ pub enum JournalEvent {
         accepted: bool,
     },
     Verdict(VerdictRecord),
-    /// A node's admission control totals, as counted by the harness.
-    Admitted {
-        offered: u64,
-        accepted: u64,
-        shed: u64,
-        /// The product's own offered, accepted and shed counts.
-        counted: (u64, u64, u64),
-        /// The number of batches with reserved capacity, and the number actually in flight.
-        rooms: (u64, u64),
-    },
     /// A queue's high-water mark and limit.
     Queue {
         name: &'static str,
@@ -237,7 +216,7 @@ pub enum JournalEvent {
     ActorDown {
         path: String,
     },
-    /// A reply from an actor arrived after the actor had exited.
+    /// The ensemble gave up a detector, which then replied.
     #[serde(rename = "former_answer")]
     StaleReply {
         used: bool,
@@ -278,12 +257,10 @@ pub enum JournalEvent {
         to: IncidentId,
         comments: Vec<u64>,
     },
-    /// Final state: a node's verdict count for one source and one kind of finding on a host.
+    /// Final state: a node's verdict count for one source in one finding.
     Counted {
         /// The host, or `None` for a finding about an account.
         host: Option<u32>,
-        /// Whether the finding comes from a rule match.
-        known_bad: bool,
         source: u32,
         verdicts: u64,
     },
@@ -372,11 +349,6 @@ pub struct Journal {
 }
 
 impl Journal {
-    /// Creates an empty journal sized for a typical run, because reallocating it is expensive.
-    pub fn preallocated() -> Self {
-        Self { entries: Vec::with_capacity(1 << 15), ..Self::default() }
-    }
-
     pub fn record(&mut self, at: Micros, subject: impl Into<Option<usize>>, event: JournalEvent) {
         let subject = subject.into().map(|index| index as u32);
         self.entries.push(JournalEntry { at, subject, event });

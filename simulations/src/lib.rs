@@ -1,8 +1,8 @@
 //! Chaos testing for Watchfire clusters.
 //!
 //! An [`experiment`] describes a topology, workloads and faults. A seed expands it into a [`plan`],
-//! which runs in one of three worlds: the virtual [`world`], [`in_process`], or real processes.
-//! Every world writes the same [`journal`], and the [`invariants`] check it afterwards. Failing
+//! which runs on real nodes in one of two worlds: [`in_process`], or in real processes.
+//! Both write the same [`journal`], and the [`invariants`] check it afterwards. Failing
 //! plans can be minimized with [`shrink`] and rendered with [`report`]. A *workload* here is
 //! usually a group of simulated clients of one kind, and the *harness* is the code that carries out
 //! a plan.
@@ -35,7 +35,6 @@ mod schedule;
 pub mod shrink;
 pub mod simulator;
 mod targeting;
-pub mod world;
 
 #[cfg(test)]
 testkit::install_content!();

@@ -25,7 +25,6 @@ pub const EXPERIMENTS: &[(&str, &str)] = &[
     ("paused-leader", include_str!("../experiments/paused-leader.toml")),
     ("power-cut-of-every-node", include_str!("../experiments/power-cut-of-every-node.toml")),
     ("power-cuts", include_str!("../experiments/power-cuts.toml")),
-    ("reference-load", include_str!("../experiments/reference-load.toml")),
     ("region-loss-during-rollout", include_str!("../experiments/region-loss-during-rollout.toml")),
     ("removed-node-returns", include_str!("../experiments/removed-node-returns.toml")),
     ("responses", include_str!("../experiments/responses.toml")),

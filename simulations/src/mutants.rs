@@ -1,51 +1,68 @@
-//! Mutation testing: each injected bug must be caught within the seed budget of its class.
+//! Mutation testing: for each deliberate bug, an experiment in which an invariant catches it.
 
 use crate::campaign;
-use crate::experiment::{Experiment, SeedRange};
+use crate::experiment::{self, Experiment, SeedRange};
+use crate::invariants::CheckResult;
 use crate::plan::Plan;
-use crate::run::{Run, RunVerdict};
-use domain::mutants::{Mutant, MutantWorld};
+use crate::run::Run;
+use domain::lock;
+use domain::mutants::Mutant;
+use serde::Deserialize;
+use std::collections::BTreeMap;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Whether this build includes the injected bugs.
 pub const COMPILED: bool = domain::mutants::COMPILED;
 
-/// The result of searching for a mutant.
+/// An experiment that passes, unless one of its mutants is live.
 #[derive(Debug)]
-pub struct MutantResult {
-    pub mutant: Mutant,
-    /// The lowest failing seed and its run, or `None` if no seed failed.
-    pub caught_by: Option<(u64, Box<Run>)>,
-    pub seeds: u64,
+pub struct Trap {
+    pub mutants: Vec<Mutant>,
+    /// The ID of the invariant that each of them must violate.
+    pub invariant: String,
+    pub experiment: Experiment,
 }
 
-/// Returns the name of the library's experiment that exercises the code of `mutant`.
-pub const fn experiment_for(mutant: Mutant) -> &'static str {
-    match mutant.world() {
-        // The `noise` workload cannot run beside those of `whole-node`.
-        _ if matches!(mutant, Mutant::RunsNotReserved | Mutant::MessagesNotReserved) => "noise",
-        MutantWorld::Virtual => "explore",
-        MutantWorld::InProcess => "explore-in-process",
-        MutantWorld::WholeNode => "whole-node",
+/// A section of `mutants.toml`.
+#[derive(Deserialize)]
+struct TrapSection {
+    mutants: Vec<String>,
+    invariant: String,
+    #[serde(flatten)]
+    experiment: toml::Table,
+}
+
+pub fn traps() -> Result<Vec<Trap>, experiment::Error> {
+    let sections: BTreeMap<String, TrapSection> = toml::from_str(include_str!("../mutants.toml"))?;
+    sections.into_iter().map(|(name, section)| Trap::new(name, section)).collect()
+}
+
+impl Trap {
+    fn new(name: String, section: TrapSection) -> Result<Self, experiment::Error> {
+        let TrapSection { mutants, invariant, experiment: mut keys } = section;
+        keys.insert("format".into(), experiment::FORMAT_VERSION.into());
+        keys.insert("name".into(), name.into());
+        let experiment = Experiment::parse(&keys.to_string())?;
+
+        let is_named = |mutant: &Mutant| mutants.iter().any(|name| name == mutant.name());
+        let mutants = Mutant::ALL.iter().copied().filter(is_named).collect();
+        Ok(Self { mutants, invariant, experiment })
     }
-}
 
-/// Runs up to `max_seeds` seeds with `mutant` enabled, stopping at the first failure.
-pub fn hunt(
-    experiment: &Experiment,
-    mutant: Mutant,
-    max_seeds: u64,
-    threads: usize,
-) -> MutantResult {
-    let stop = AtomicBool::new(false);
-    let change = |plan: &mut Plan| plan.mutant = Some(mutant.name().into());
-    let on_run = |run: &Run| {
-        if run.verdict() == RunVerdict::Fail {
-            stop.store(true, Ordering::Relaxed);
-        }
-    };
-    let seeds = SeedRange { from: 1, count: max_seeds };
-    let campaign = campaign::run(experiment, seeds, threads, &stop, &change, &on_run);
-    let caught_by = campaign.failures.into_values().flatten().min_by_key(|(seed, _)| *seed);
-    MutantResult { mutant, caught_by, seeds: campaign.seeds }
+    /// Runs `seeds` with `mutant` enabled, and returns the first run that violates the invariant.
+    pub fn hunt(&self, mutant: Mutant, seeds: SeedRange) -> Option<Run> {
+        let stop = AtomicBool::new(false);
+        let caught = Mutex::new(None);
+        let enable = |plan: &mut Plan| plan.mutant = Some(mutant.name().into());
+        let on_run = |run: &Run| {
+            if run.result(&self.invariant).is_some_and(CheckResult::is_broken) {
+                *lock(&caught) = Some(run.clone());
+                stop.store(true, Ordering::Relaxed);
+            }
+        };
+        // The first seed usually suffices, so further threads would be wasted.
+        campaign::run(&self.experiment, seeds, 1, &stop, &enable, &on_run);
+        lock(&caught).take()
+    }
 }

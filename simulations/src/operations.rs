@@ -5,7 +5,6 @@
 //! Different bits of one such number (`drawn`) decide independent choices.
 
 use crate::committed::KEY_PREFIX;
-use crate::experiment::WorldKind;
 use crate::journal::{GroundTruth, Operation, OperationResult};
 use crate::plan::{Micros, Plan, PlannedWorkload, SECOND, unit};
 use cluster::control::{ControlRequest, ControlResponse, RefusalKind, call_leader};
@@ -71,15 +70,13 @@ pub fn operation_id(client: usize, number: u32) -> u64 {
 }
 
 /// Picks the node for an attempt: the client's home node first, then others.
-///
-/// A stride that divides the number of nodes reaches only some of them, or only the home node. The
-/// deterministic worlds keep such strides, because their recorded seeds must replay unchanged.
 pub fn pick_node(plan: &Plan, client: usize, attempt: u64) -> usize {
     let nodes = plan.nodes.len() as u64;
     let home = plan.draw(NODE_STREAM, client as u64, 0);
     // Clients step through the nodes by 1, 2 or 3, so they do not all fail over to the same one.
     let mut stride = 1 + home / nodes % 3;
-    if plan.world == WorldKind::Processes && nodes.is_multiple_of(stride) {
+    // A stride that divides the number of nodes would reach only some of them.
+    if nodes.is_multiple_of(stride) {
         stride = 1;
     }
     ((home + attempt * stride) % nodes) as usize
@@ -226,10 +223,10 @@ mod tests {
     use std::collections::BTreeSet;
 
     #[test]
-    fn client_of_real_processes_fails_over_to_every_node() {
+    fn client_fails_over_to_every_node() {
         for nodes in [1, 2, 3, 6, 9] {
             let text = format!(
-                "format = 1\nname = 'failover'\nworld = 'processes'\nduration = '10s'\n\
+                "format = 1\nname = 'failover'\nduration = '10s'\n\
                  [topology]\nregions = {{ eu = {nodes} }}"
             );
             let plan = expand(&Experiment::parse(&text).unwrap(), 1);

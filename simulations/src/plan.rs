@@ -241,7 +241,6 @@ impl PlannedFault {
 pub struct Plan {
     pub experiment: String,
     pub seed: u64,
-    #[serde(default, skip_serializing_if = "crate::experiment::is_default")]
     pub world: WorldKind,
     /// Length of the safety phase.
     pub duration: Micros,

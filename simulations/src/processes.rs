@@ -38,7 +38,7 @@ mod watch;
 use self::cluster::Cluster;
 use self::harness::Harness;
 use crate::plan::{FaultAction, Micros, Plan};
-use crate::world::RunOutcome;
+use crate::run::RunOutcome;
 use std::fmt::Display;
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;

@@ -28,9 +28,6 @@ pub struct RunReport {
     pub verdict: RunVerdict,
     #[serde(rename = "doubts")]
     pub inconclusive_reasons: Vec<String>,
-    /// The parts of a node that the run's world omits or replaces.
-    #[serde(default)]
-    pub not_modelled: Vec<String>,
     /// Whether the seed determined the whole run. Older reports do not say.
     #[serde(default)]
     pub reproducible: Option<bool>,
@@ -135,7 +132,6 @@ pub fn format_measure(name: &str, value: f64) -> String {
 /// Returns whether a seed determines the whole run when this build runs it in `world`.
 pub const fn is_reproducible(world: WorldKind) -> bool {
     match world {
-        WorldKind::Virtual => true,
         WorldKind::InProcess => IS_DETERMINISTIC,
         WorldKind::Processes | WorldKind::All => false,
     }
@@ -153,7 +149,6 @@ pub fn build(run: &Run, experiment: &Experiment, control: Option<&Run>) -> RunRe
         seed: plan.seed,
         verdict: run.verdict(),
         inconclusive_reasons: run.inconclusive_reasons.clone(),
-        not_modelled: plan.world.not_modelled().iter().map(|part| (*part).into()).collect(),
         reproducible: Some(is_reproducible(plan.world)),
         trace_hash: format!("{:016x}", run.trace),
         events: run.steps,

@@ -11,7 +11,6 @@ use crate::invariants::{self, CheckResult};
 use crate::journal::{Journal, JournalEntry, JournalEvent, Operation, OperationResult};
 use crate::plan::{FaultAction, Plan, SECOND};
 use crate::simulator::Traffic;
-use crate::world::{RunOutcome, VirtualWorld};
 use measures::measure;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,6 +37,20 @@ pub struct OperationCounts {
     pub unknown: u64,
 }
 
+/// The raw result of a run.
+#[derive(Debug, Default)]
+pub struct RunOutcome {
+    pub journal: Journal,
+    /// A hash of all delivered events.
+    pub trace: u64,
+    /// Number of delivered events.
+    pub steps: u64,
+    /// Each node's traffic to the others. Only the in-process world measures it.
+    pub traffic: Vec<Traffic>,
+    /// Parts of the plan that the world could not carry out.
+    pub skipped: Vec<String>,
+}
+
 /// A finished and evaluated run.
 #[derive(Clone, Debug)]
 pub struct Run {
@@ -59,12 +72,10 @@ pub struct Run {
 }
 
 impl Run {
-    /// Runs a plan and evaluates it. A panic in the code under test violates X1.
+    /// Runs a plan in the in-process world and evaluates it. A panic violates X1.
     pub fn execute(plan: &Plan, experiment: &Experiment) -> Self {
-        let ran = catch_unwind(AssertUnwindSafe(|| match plan.world {
-            WorldKind::InProcess => in_process::run(plan).unwrap_or_else(|error| unformed(&error)),
-            _ => VirtualWorld::new(plan).run(),
-        }));
+        let run = || in_process::run(plan).unwrap_or_else(|error| unformed(&error));
+        let ran = catch_unwind(AssertUnwindSafe(run));
 
         let outcome = ran.unwrap_or_else(|panic| {
             let mut journal = Journal::default();
@@ -123,6 +134,10 @@ impl Run {
             }
         }
         (events * SECOND) as f64 / self.plan.end() as f64
+    }
+
+    pub fn result(&self, invariant: &str) -> Option<&CheckResult> {
+        self.results.iter().find(|(id, _)| *id == invariant).map(|(_, result)| result)
     }
 
     /// Returns the earliest invariant violation.
@@ -200,9 +215,6 @@ fn unsupported_workloads(plan: &Plan) -> Vec<String> {
     }
     if plan.has_workload(WorkloadKind::Availability) && plan.world != WorldKind::Processes {
         reasons.push("the `availability` workload requires --world processes".into());
-    }
-    if plan.has_workload(WorkloadKind::Incidents) && plan.world == WorldKind::Virtual {
-        reasons.push("the `incidents` workload requires --world in-process or processes".into());
     }
     reasons
 }

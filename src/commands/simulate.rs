@@ -1,8 +1,4 @@
 //! `watchfire simulate`: chaos experiments, reproducible by seed.
-//!
-//! Each seed turns an experiment into one plan, whose run is checked against invariants. The world
-//! of a run is a model of the cluster (virtual), simulated nodes in this process, or real
-//! processes.
 
 mod background;
 mod multi_seed;
@@ -17,7 +13,7 @@ use crate::exit;
 use crate::options::{FormatArgs, TimeUnit};
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
-use experiment_runner::{ExperimentInfo, World as Simulated};
+use experiment_runner::ExperimentInfo;
 use simulations::experiment::{Experiment, SeedRange, WorldKind};
 use simulations::library;
 use simulations::run::RunVerdict;
@@ -28,7 +24,7 @@ const AFTER_HELP: &str = "\
 Examples:
   watchfire simulate list                                   list the built-in experiments
   watchfire simulate run whole-node --seeds 1..20           inject random faults into real nodes
-  watchfire simulate run my.toml --world in-process         run your own experiment
+  watchfire simulate run my.toml                            run your own experiment
   watchfire simulate probe                                  list the faults this host supports
   watchfire simulate run leader-loss --world processes --seeds 1..3     real processes, as root
   watchfire simulate replay reports/whole-node-17.json      replay up to the violation
@@ -51,7 +47,7 @@ pub enum SimulateCommand {
     Shrink(ShrinkArgs),
     /// Search for failures with random faults of every kind, for a limited time
     Explore(ExploreArgs),
-    /// Mutation test: inject one bug at a time and count the seeds needed to detect it
+    /// Mutation test: inject one bug at a time, and check that an experiment detects it
     Mutants(MutantsArgs),
     /// Check which faults this host supports for real nodes: namespaces, power cuts, clocks
     Probe {
@@ -73,8 +69,8 @@ pub struct Run {
     #[arg(long, value_name = "FROM..TO", value_parser = parse_seeds)]
     seeds: Option<SeedRange>,
     /// Environment: in-process (real nodes on a simulated network), processes (real nodes in
-    /// network namespaces; one run at a time, as root on Linux), virtual (a simplified model), or
-    /// all of them in turn [default: the experiment's world]
+    /// network namespaces; one run at a time, as root on Linux), or all: both in turn
+    /// [default: the experiment's world]
     #[arg(long, value_parser = parse_world)]
     world: Option<WorldKind>,
     /// Keep the directories and logs of real nodes if a run does not pass
@@ -96,9 +92,9 @@ pub struct ExploreArgs {
     /// First seed [default: 1]
     #[arg(long, default_value_t = 1, hide_default_value = true)]
     from: u64,
-    /// Environment to run in: in-process (real nodes) or virtual (a simplified model)
-    #[arg(long, default_value = "virtual", value_parser = parse_world)]
-    world: WorldKind,
+    /// Environment to run in
+    #[arg(long, default_value = "in-process", value_parser = ["in-process"])]
+    world: String,
     #[command(flatten)]
     output: Output,
 }
@@ -169,7 +165,7 @@ pub struct MutantsArgs {
     /// Only bugs whose name contains this text
     #[arg(default_value = "")]
     name: String,
-    /// Maximum number of seeds per bug [default: depends on the bug's class]
+    /// Maximum number of seeds per bug [default: that of the bug's experiment]
     #[arg(long)]
     seeds: Option<u64>,
     /// Also shrink the first failure of each bug
@@ -213,32 +209,11 @@ fn list(name: Option<&str>) -> Result<RunVerdict> {
     Ok(RunVerdict::Pass)
 }
 
-/// Returns the experiments that users may start through a node, which are those that need no real
-/// nodes.
+/// Returns the experiments that users may start through a node: those that need no processes.
 pub fn simulated_experiments() -> Vec<ExperimentInfo> {
     let parsed = library::EXPERIMENTS.iter().filter_map(|(_, text)| Experiment::parse(text).ok());
-    let worlds = |world| match world {
-        WorldKind::Virtual => vec![Simulated::Virtual, Simulated::InProcess],
-        WorldKind::InProcess => vec![Simulated::InProcess],
-        WorldKind::Processes | WorldKind::All => Vec::new(),
-    };
-
-    let all = parsed.map(|experiment| ExperimentInfo {
-        name: experiment.name,
-        description: experiment.about,
-        worlds: worlds(experiment.world),
-    });
-    all.filter(|known| !known.worlds.is_empty()).collect()
-}
-
-/// Prints the parts of a node that `world` does not model.
-fn print_not_modelled(world: WorldKind) {
-    if !world.not_modelled().is_empty() {
-        println!("  use `--world in-process` for real nodes; the virtual world does not model:");
-    }
-    for part in world.not_modelled() {
-        println!("    - {part}");
-    }
+    let in_process = parsed.filter(|experiment| experiment.world == WorldKind::InProcess);
+    in_process.map(|experiment| ExperimentInfo::new(experiment.name, experiment.about)).collect()
 }
 
 /// Loads an experiment from a file, or the built-in one of that name if no such file exists.
@@ -265,11 +240,10 @@ fn parse_seeds(text: &str) -> Result<SeedRange, String> {
 
 fn parse_world(text: &str) -> Result<WorldKind, String> {
     match text {
-        "virtual" => Ok(WorldKind::Virtual),
         "in-process" => Ok(WorldKind::InProcess),
         "processes" => Ok(WorldKind::Processes),
         "all" => Ok(WorldKind::All),
-        other => Err(format!("`{other}` is not one of virtual, in-process, processes and all")),
+        other => Err(format!("`{other}` is not one of in-process, processes and all")),
     }
 }
 

@@ -253,19 +253,17 @@ fn user_runs_experiment_and_opens_its_report() {
     ann.wait_for_text("h1", "No incidents yet");
     ann.navigate("/chaos");
     ann.wait_for_text("h1", "No experiment runs yet");
-    ann.click("#experiment-leader-loss a");
+    ann.click("#experiment-strangers a");
     // Select the field's default value first, so that typing replaces it.
-    ann.type_into("#experiment-leader-loss [name=seeds]", "\u{e009}a\u{e000}2");
-    ann.click("#experiment-leader-loss label:has([value=virtual])");
-    ann.click("#experiment-leader-loss .btn");
+    ann.type_into("#experiment-strangers [name=seeds]", "\u{e009}a\u{e000}2");
+    ann.click("#experiment-strangers .btn");
     ann.wait_for_text("h1", "2 seeds passed");
-    ann.wait_for_text("#not-modelled", "routes each event by its entity");
 
     ann.click("#seed-1 a");
-    ann.wait_for_text("h1", "leader-loss, seed 1");
+    ann.wait_for_text("h1", "strangers, seed 1");
     ann.wait_for_text("table", "the control log is linearizable");
     // The CLI can replay the same report from the node's directory.
-    let report = "watchfire-cluster/eu-1/experiments/1/leader-loss-1.json";
+    let report = "watchfire-cluster/eu-1/experiments/1/strangers-1.json";
     let again = run(dir, &["simulate", "replay", report]);
     assert!(text(&again.stdout).contains("events again"), "{again:?}");
 }

@@ -56,14 +56,14 @@ fn every_invariant_and_experiment_is_registered() {
     const INVARIANTS: &str = "simulations/src/invariants/";
     let registered = text("simulations/src/invariants.rs");
     let (_, catalogue) = registered.split_once("catalogue![").expect("the catalogue");
-    let mutant_tests = text("simulations/src/in_process/scenarios/tests.rs");
-    for definition in text(&format!("{INVARIANTS}whole_node.rs")).split(" const ").skip(1) {
+    let mutant_tests = text("simulations/mutants.toml");
+    for definition in text(&format!("{INVARIANTS}inline.rs")).split(" const ").skip(1) {
         let (name, _) = definition.split_once(':').unwrap();
         let id = definition.split('"').nth(1).unwrap();
-        assert!(catalogue.contains(&format!("whole_node::{name},")), "{name} is not in CATALOGUE");
+        assert!(catalogue.contains(&format!("inline::{name},")), "{name} is not in CATALOGUE");
         assert!(mutant_tests.contains(&format!("\"{id}\"")), "no test has a mutant for {id}");
     }
-    let has_one_invariant = |module: &String| !["test_bench", "whole_node"].contains(&&**module);
+    let has_one_invariant = |module: &String| !["test_bench", "inline"].contains(&&**module);
     for module in modules(INVARIANTS).into_iter().filter(has_one_invariant) {
         assert!(catalogue.contains(&format!("    {module},")), "{module} is not in CATALOGUE");
         let file = text(&format!("{INVARIANTS}{module}.rs"));

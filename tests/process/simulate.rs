@@ -1,4 +1,4 @@
-//! `watchfire simulate`: faults of actors, the limits of the virtual world, and replays.
+//! `watchfire simulate`: faults of actors, and replays.
 
 use crate::support::command::{json, output, run, text};
 use serde_json::{Value, json};
@@ -21,7 +21,6 @@ clients = 2
 "#;
 
 const RUN: [&str; 3] = ["simulate", "run", "mine.toml"];
-const RUN_IN_PROCESS: [&str; 5] = ["simulate", "run", "mine.toml", "--world", "in-process"];
 const REPORT: &str = "simulate-reports/mine-1.json";
 
 /// Writes an experiment that names no world.
@@ -68,7 +67,7 @@ fn actors_named_by_their_paths_are_killed_and_restart() {
     let paths = ["node/response/forecaster", "node/edge/selector", "node/cluster/coordinator"];
     let dir = experiment(&(paths.map(kill).concat() + &kill("detection/0/bayes")));
 
-    output(dir.path(), &RUN_IN_PROCESS);
+    output(dir.path(), &RUN);
 
     let report = report(dir.path());
     for path in paths.into_iter().chain(["node/detection/shard[0]/detectors/bayes"]) {
@@ -78,14 +77,13 @@ fn actors_named_by_their_paths_are_killed_and_restart() {
         }
     }
     assert_eq!(nodes_with(&report, &json!("down")), [""; 0]);
-    assert_eq!(report["not_modelled"], json!([]));
 }
 
 #[test]
 fn killed_actor_that_cannot_restart_ends_its_node() {
     let dir = experiment(&kill("node/detection/threats"));
 
-    output(dir.path(), &RUN_IN_PROCESS);
+    output(dir.path(), &RUN);
 
     assert_eq!(nodes_with(&report(dir.path()), &json!("down")), ["eu-1", "eu-2", "eu-3"]);
 }
@@ -94,7 +92,7 @@ fn killed_actor_that_cannot_restart_ends_its_node() {
 fn hung_dealer_delays_verdicts_until_the_fault_ends() {
     let dir = experiment(&(kill("node/dealer").replace("actor-kill", "actor-hang") + "for = '3s'"));
 
-    output(dir.path(), &RUN_IN_PROCESS);
+    output(dir.path(), &RUN);
 
     let report = report(dir.path());
     let gap = |run: &Value| run["measures"]["verdict_gap_max"].as_f64().unwrap() / 1e6;
@@ -119,14 +117,14 @@ fn summary_names_the_invariants_that_had_no_case() {
 
 #[test]
 fn wrong_path_or_key_is_refused_with_the_choices() {
-    let path = refusal(&kill("node/edge/selecter"), &RUN_IN_PROCESS);
+    let path = refusal(&kill("node/edge/selecter"), &RUN);
     assert!(path.contains("no actor matches") && path.contains(" node/edge/selector\n"), "{path}");
 
-    let key = refusal("[[fault]]\nkind = 'partition'\nside = ['eu-1']", &RUN_IN_PROCESS);
+    let key = refusal("[[fault]]\nkind = 'partition'\nside = ['eu-1']", &RUN);
     assert!(key.contains("unknown field `side`") && key.contains("`sides`"), "{key}");
 
-    let world = refusal(&kill("node/edge/selector"), &RUN);
-    assert!(world.contains("`in-process`") && world.contains("detectors/bayes"), "{world}");
+    let world = refusal("", &["simulate", "run", "mine.toml", "--world", "virtual"]);
+    assert!(world.contains("is not one of in-process, processes and all"), "{world}");
 }
 
 #[test]
@@ -141,21 +139,16 @@ fn key_of_another_fault_is_accepted_with_a_warning() {
 }
 
 #[test]
-fn experiment_without_a_world_stays_virtual_and_states_the_limits() {
+fn experiment_without_a_world_runs_real_nodes_and_can_be_replayed() {
     let dir = experiment(&kill("node/detection/shard[0]/detectors/bayes"));
     let dir = dir.path();
 
-    let printed = output(dir, &RUN);
     let summary = json(dir, &["simulate", "run", "mine.toml", "--output=json"]);
     let replayed = output(dir, &["simulate", "replay", REPORT]);
 
-    let report = report(dir);
-    assert_eq!(report["experiment"]["world"], "virtual");
-    let page = fs::read_to_string(dir.join("simulate-reports/mine-1.html")).unwrap();
-    let in_json = [&summary, &report].map(|value| value["not_modelled"].to_string());
-    for form in [printed, replayed, page].into_iter().chain(in_json) {
-        assert!(form.contains("routes each event by its entity"), "{form}");
-    }
+    assert_eq!(report(dir)["plan"]["world"], "in-process");
+    assert_eq!(summary["not_judged"], json!(["R7"]));
+    assert!(replayed.contains("replayed the same"), "{replayed}");
 }
 
 #[test]
@@ -163,7 +156,7 @@ fn report_names_its_faults_and_replay_ends_with_events() {
     let dir = experiment("[[fault]]\nkind = 'pause'\nat = '2s'\nfor = '1s'\ntarget = 'any:1'\n");
     let dir = dir.path();
 
-    output(dir, &RUN_IN_PROCESS);
+    output(dir, &RUN);
     let replayed = output(dir, &["simulate", "replay", REPORT]);
 
     let page = fs::read_to_string(dir.join("simulate-reports/mine-1.html")).unwrap();

@@ -45,12 +45,21 @@ pub struct DetectorActor {
     pub observed: Observed<Option<WorkerStatus>>,
 }
 
+pub struct DetectorState {
+    thread: ScoringThread<Job, JobResult>,
+    /// The last batch that a simulated hang has left unanswered.
+    stuck_ticket: Option<u64>,
+}
+
 impl DetectorActor {
     const fn stuck_fault_point(&self) -> &'static str {
         fault_points(self.kind).stuck
     }
 
-    fn start_thread(&self, myself: ActorRef<<Self as Actor>::Msg>) -> <Self as Actor>::State {
+    fn start_thread(
+        &self,
+        myself: ActorRef<<Self as Actor>::Msg>,
+    ) -> ScoringThread<Job, JobResult> {
         let config = WorkerConfig {
             name: self.name.clone(),
             // Room for the shard's in-flight batches, plus the one being scored.
@@ -111,7 +120,7 @@ impl DetectorActor {
 
 impl Actor for DetectorActor {
     type Msg = Envelope<DetectorMessage>;
-    type State = ScoringThread<Job, JobResult>;
+    type State = DetectorState;
     type Arguments = ();
 
     async fn pre_start(
@@ -125,22 +134,25 @@ impl Actor for DetectorActor {
 
         let thread = self.start_thread(myself);
         self.observed.publish(Some(thread.status()));
-        Ok(thread)
+        Ok(DetectorState { thread, stuck_ticket: None })
     }
 
     async fn handle(
         &self,
         _: ActorRef<Self::Msg>,
         envelope: Self::Msg,
-        thread: &mut Self::State,
+        DetectorState { thread, stuck_ticket }: &mut Self::State,
     ) -> Result<(), ActorProcessingErr> {
         // Until `_guard` drops, the message counts as in flight in the mailbox's metrics.
         let (message, _guard) = envelope.open();
         match message {
             // Inline mode has no thread that could hang, so simulate a hang by not responding.
-            DetectorMessage::Score { .. }
+            DetectorMessage::Score { ticket, .. }
                 if self.threads == ThreadMode::Inline
-                    && self.buggify.fires(self.stuck_fault_point()) => {}
+                    && self.buggify.fires(self.stuck_fault_point()) =>
+            {
+                *stuck_ticket = Some(ticket);
+            }
             DetectorMessage::Score { ticket, features } => {
                 if !submit_or_revive(thread, (ticket, features)) {
                     let lost = EnsembleMessage::DetectorLost(self.kind);
@@ -151,6 +163,14 @@ impl Actor for DetectorActor {
                 tracing::warn!(thread = self.name, "abandoning stuck detector thread");
                 thread.abandon();
                 self.observed.publish(Some(thread.status()));
+
+                // A real thread may answer just as it is abandoned. The simulated one always does,
+                // with a failure that a verdict would show if the ensemble used it.
+                if let Some(ticket) = stuck_ticket.take() {
+                    let (detector, result) = (self.kind, Err(Absence::Failed));
+                    let _ =
+                        self.ensemble.send(EnsembleMessage::Scored { ticket, detector, result });
+                }
             }
             // The thread could continue, but failing the actor lets its supervisor count the panic
             // and apply its policy.

@@ -53,6 +53,13 @@ impl ConsensusConfig {
         }
     }
 
+    /// Takes a snapshot after this many entries, and retains a proportional number behind it.
+    #[must_use]
+    pub const fn with_snapshots(self, every: u64) -> Self {
+        let retained_entries = every / (ENTRIES_PER_SNAPSHOT / RETAINED_ENTRIES);
+        Self { snapshot_every: every, retained_entries, ..self }
+    }
+
     pub(super) fn to_openraft(self) -> Result<Config, Error> {
         let millis = |duration: Duration| u64::try_from(duration.as_millis()).unwrap_or(u64::MAX);
         let config = Config {

@@ -4,6 +4,7 @@
 //! lost with its actor. Two invariants always hold: `offered = accepted + refused` and `accepted =
 //! returned + in flight`. The caller implements waiting for a credit.
 
+use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
 
 /// The credit account of one actor.
@@ -46,7 +47,7 @@ impl Credits {
     }
 
     fn take(&mut self) -> bool {
-        let free = self.in_flight < self.limit;
+        let free = self.in_flight < self.limit || is_live(Mutant::QueueWithoutBound);
         if free {
             self.in_flight += 1;
             self.high_water = self.high_water.max(self.in_flight);
@@ -59,8 +60,9 @@ impl Credits {
     pub fn release(&mut self) -> bool {
         let was_in_flight = self.in_flight > 0;
         if was_in_flight {
-            self.in_flight -= 1;
             self.returned += 1;
+            let leaks = is_live(Mutant::RoomLeaks) && self.returned.is_multiple_of(100);
+            self.in_flight -= usize::from(!leaks);
         }
         was_in_flight
     }

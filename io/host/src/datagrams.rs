@@ -3,9 +3,7 @@
 
 use super::follow::Step;
 use domain::lock;
-use flow_control::admission::{
-    Admission, AdmissionCounts, AdmissionDecision, OverflowPolicy, Priority, ShedReason,
-};
+use flow_control::admission::{ShedReason, admit};
 use parsers::datagram_priority;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -42,13 +40,14 @@ pub struct UdpReceiver {
 #[derive(Debug)]
 struct Shared {
     queue: Mutex<Queue>,
+    capacity: usize,
     stopped: AtomicBool,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Queue {
     waiting: VecDeque<Box<[u8]>>,
-    admission: Admission,
+    stats: DatagramStats,
     /// The socket error that ended the receiver thread.
     error: Option<String>,
 }
@@ -56,9 +55,13 @@ struct Queue {
 impl Shared {
     fn offer(&self, datagram: &[u8]) {
         let mut queue = lock(&self.queue);
-        let decision = queue.admission.offer(datagram_priority(datagram), 1, OverflowPolicy::Shed);
-        if decision == AdmissionDecision::Accept {
-            queue.waiting.push_back(datagram.into());
+        queue.stats.offered += 1;
+        match admit(datagram_priority(datagram), queue.waiting.len(), self.capacity) {
+            Ok(()) => {
+                queue.stats.accepted += 1;
+                queue.waiting.push_back(datagram.into());
+            }
+            Err(reason) => queue.stats.shed[reason as usize] += 1,
         }
     }
 }
@@ -68,7 +71,6 @@ domain::status_enum! {
     pub enum LossReason {
         QueueFull = "no room was left",
         Reserved = "the room left was kept for more urgent ones",
-        Draining = "the node was ending",
         Kernel = "the kernel dropped them before they were read",
     }
 }
@@ -80,7 +82,7 @@ pub struct DatagramStats {
     pub offered: u64,
     /// Queued for decoding.
     pub accepted: u64,
-    /// Shed, indexed by [`ShedReason`] in the order of [`ShedReason::ALL`].
+    /// Shed, indexed by [`ShedReason`]. Stored reports have a third count, which is always zero.
     pub shed: [u64; 3],
     /// Dropped by the kernel, where it reports that.
     pub dropped: u64,
@@ -93,12 +95,10 @@ impl DatagramStats {
     }
 
     /// Returns the number of lost datagrams for each reason.
-    pub fn lost(&self) -> [(LossReason, u64); 4] {
-        let [full, reserved, draining] = self.shed;
+    pub const fn lost(&self) -> [(LossReason, u64); 3] {
         [
-            (LossReason::QueueFull, full),
-            (LossReason::Reserved, reserved),
-            (LossReason::Draining, draining),
+            (LossReason::QueueFull, self.shed[ShedReason::Full as usize]),
+            (LossReason::Reserved, self.shed[ShedReason::Reserved as usize]),
             (LossReason::Kernel, self.dropped),
         ]
     }
@@ -115,9 +115,7 @@ impl UdpReceiver {
         let address = socket.local_addr()?;
         socket.set_read_timeout(Some(READ_TIMEOUT))?;
 
-        let queue =
-            Queue { waiting: VecDeque::new(), admission: Admission::new(capacity), error: None };
-        let shared = Arc::new(Shared { queue: Mutex::new(queue), stopped: AtomicBool::new(false) });
+        let shared = Arc::new(Shared { queue: Mutex::default(), capacity, stopped: false.into() });
 
         let receiving = Arc::clone(&shared);
         let thread = std::thread::Builder::new()
@@ -141,7 +139,6 @@ impl UdpReceiver {
         let before = bytes.len();
         while bytes.len() - before < CHUNK_BYTES {
             let Some(datagram) = queue.waiting.pop_front() else { break };
-            queue.admission.release();
             append(&datagram, bytes);
         }
 
@@ -153,18 +150,7 @@ impl UdpReceiver {
     }
 
     pub fn received(&self) -> DatagramStats {
-        let queue = lock(&self.shared.queue);
-        let mut stats =
-            DatagramStats { dropped: dropped(self.address), ..DatagramStats::default() };
-        for priority in Priority::ALL {
-            let AdmissionCounts { offered, accepted, shed } = queue.admission.counts(priority);
-            stats.offered += offered;
-            stats.accepted += accepted;
-            for reason in ShedReason::ALL {
-                stats.shed[reason as usize] += shed[reason as usize];
-            }
-        }
-        stats
+        DatagramStats { dropped: dropped(self.address), ..lock(&self.shared.queue).stats }
     }
 }
 
@@ -244,7 +230,7 @@ mod tests {
         (0..10).for_each(|i| send(format!("<9>alert {i}")));
         let all = datagrams.received();
         assert_eq!((all.offered, all.accepted), (30, 8));
-        assert_eq!(all.shed, [8, 14, 0], "expected: full, reserved, draining");
+        assert_eq!(all.shed, [8, 14, 0], "expected: full, reserved");
         assert!(all.is_balanced());
         let mut bytes = Vec::new();
         assert!(matches!(datagrams.poll(&mut bytes).unwrap(), Step::Data(_)));

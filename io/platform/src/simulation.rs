@@ -58,6 +58,9 @@ pub trait SimulatedListener: Send + Sync {
     fn poll_accept(&self, cx: &mut Context<'_>) -> Poll<(BoxStream, SocketAddr)>;
 }
 
+/// The datagrams that arrive at a port of a simulated network, with their senders.
+pub type SimulatedDatagrams = tokio::sync::mpsc::UnboundedReceiver<(Vec<u8>, SocketAddr)>;
+
 /// One simulated process. Its tasks run on a tokio runtime with one thread and a paused clock,
 /// which is also its monotonic clock.
 pub trait Simulation: Send + Sync {
@@ -68,6 +71,8 @@ pub trait Simulation: Send + Sync {
     fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>>;
 
     fn listen(&self, address: SocketAddr) -> io::Result<Box<dyn SimulatedListener>>;
+
+    fn bind_datagrams(&self, address: SocketAddr) -> io::Result<SimulatedDatagrams>;
 
     /// Notes a change that a power cut may undo until the next sync, or refuses it.
     fn before_change(&self, file: &File, change: FileChange) -> io::Result<()>;

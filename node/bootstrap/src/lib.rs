@@ -276,6 +276,7 @@ pub fn start<'a>(
             wall: Arc::new(clock::wall),
             // Validated when the configuration was parsed.
             profile: config.profile().unwrap_or(cluster::consensus::TimingProfile::LAN),
+            snapshot_every: cluster::consensus::limits::ENTRIES_PER_SNAPSHOT,
             seeds,
             data: subsystems.data.clone(),
             bulk: subsystems.rollout.clone(),

@@ -43,20 +43,6 @@ impl<'a> ActorPattern<'a> {
         }
         Err(format!("no actor matches `{}`; expected one of\n  {}", self.text, paths.join("\n  ")))
     }
-
-    /// Checks that the pattern selects one of the `modelled` detectors. A short path is always
-    /// accepted, and makes a run inconclusive if it has no effect.
-    pub(super) fn check_modelled(&self, modelled: &[DetectorKind]) -> Result<(), String> {
-        let paths: Vec<String> = modelled.iter().copied().map(detector_path).collect();
-        if self.is_short || paths.iter().any(|path| self.selects(path)) {
-            return Ok(());
-        }
-        Err(format!(
-            "the virtual world does not model `{}`; use the `in-process` world, or one of\n  {}",
-            self.text,
-            paths.join("\n  ")
-        ))
-    }
 }
 
 /// Returns the supervision tree of a simulated node, which has one shard.
@@ -65,7 +51,7 @@ pub fn declared_tree() -> TreeSpec {
 }
 
 /// Returns the full path of a detector of events.
-pub fn detector_path(kind: DetectorKind) -> String {
+fn detector_path(kind: DetectorKind) -> String {
     format!("{ROOT}/detection/shard[0]/detectors/{}", kind.name())
 }
 

@@ -1,6 +1,6 @@
 //! Conditions that an experiment checks: steady-state probes, liveness bounds and coverage goals.
 
-use super::{Error, units};
+use super::{Error, WorkloadKind, units};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::str::FromStr;
@@ -10,28 +10,48 @@ use std::time::Duration;
 pub const LIVENESS_INVARIANTS: &[&str] =
     &["R2", "R7", "C3", "C4", "C5", "I1", "I2", "O2", "D1", "D2", "T1", "A2", "P2", "P3", "X2"];
 
-/// Coverage goals: situations that some run should reach for the results to be meaningful.
-pub const SOMETIMES: [(&str, &str); 20] = [
-    ("leader-changed", "the leader changed"),
-    ("split-vote", "an election ended without a leader"),
-    ("stale-owner-refused", "an action by a workload's former owner was rejected"),
-    ("lease-lapsed", "a workload's owner stopped because its lease expired"),
-    ("renewal-refused", "a lease renewal from a non-owner was rejected"),
-    ("snapshot-installed", "a lagging node installed a snapshot"),
-    ("shed", "events were shed under overload"),
-    ("known-record-told-again", "gossip delivered a finding that the node already had"),
-    ("difference-repaired", "anti-entropy repaired a difference"),
-    ("closed-threat-collected", "a closed finding was garbage-collected"),
-    ("removed-threat-closed-again", "a garbage-collected finding reappeared and was closed again"),
-    ("gossip-of-another-floor-refused", "gossip was rejected: the peer's GC cutoff time differed"),
-    ("event-known-by-its-offset", "redelivered events were deduplicated"),
-    ("supervisor-escalated", "a supervisor escalated and was restarted"),
-    ("disk-error-ended-node", "a node exited after a disk failure"),
-    ("rules-decided", "detection fell back to rules"),
-    ("outcome-unknown", "a user had to confirm an action's outcome"),
-    ("run-taken-over", "another node took over a playbook run"),
-    ("detected-while-detached", "a node that was cut off from the quorum flagged an attack"),
-    ("responded-while-detached", "a region that was cut off reported and blocked an attack"),
+/// A situation that some run should reach for the results to be meaningful.
+#[derive(Debug)]
+pub struct CoverageGoal {
+    pub id: &'static str,
+    pub description: &'static str,
+    /// The workload without which it cannot occur.
+    pub(super) needs: Option<WorkloadKind>,
+    /// Whether it can be observed from outside a process.
+    pub(crate) is_external: bool,
+}
+
+impl CoverageGoal {
+    const fn new(id: &'static str, description: &'static str) -> Self {
+        Self { id, description, needs: None, is_external: false }
+    }
+
+    const fn external(self) -> Self {
+        Self { is_external: true, ..self }
+    }
+
+    const fn with(self, workload: WorkloadKind) -> Self {
+        Self { needs: Some(workload), ..self }
+    }
+}
+
+pub const SOMETIMES: &[CoverageGoal] = &[
+    CoverageGoal::new("leader-changed", "the leader changed").external(),
+    CoverageGoal::new("split-vote", "an election ended without a leader").external(),
+    CoverageGoal::new("stale-owner-refused", "an action by a workload's former owner was rejected"),
+    CoverageGoal::new("lease-lapsed", "a workload's owner stopped because its lease expired"),
+    CoverageGoal::new("snapshot-installed", "a lagging node installed a snapshot"),
+    CoverageGoal::new("supervisor-escalated", "a supervisor escalated, and its node restarted"),
+    CoverageGoal::new("disk-error-ended-node", "a node exited after a disk failure").external(),
+    CoverageGoal::new("rules-decided", "detection fell back to rules").with(WorkloadKind::Ingest),
+    CoverageGoal::new("outcome-unknown", "a user had to confirm an action's outcome")
+        .with(WorkloadKind::Responses),
+    CoverageGoal::new("run-taken-over", "another node took over a playbook run")
+        .with(WorkloadKind::Responses),
+    CoverageGoal::new("detected-while-detached", "a node that was cut off flagged an attack")
+        .with(WorkloadKind::Ingest),
+    CoverageGoal::new("responded-while-detached", "a region that was cut off blocked an attack")
+        .with(WorkloadKind::Containment),
 ];
 
 /// The period over which a probe is evaluated.
@@ -163,8 +183,8 @@ impl InvariantConfig {
         }
 
         for goal in &self.sometimes {
-            if !SOMETIMES.iter().any(|(id, _)| id == goal) {
-                let all = SOMETIMES.map(|(id, _)| id).join(", ");
+            if !SOMETIMES.iter().any(|known| known.id == goal) {
+                let all = Vec::from_iter(SOMETIMES.iter().map(|known| known.id)).join(", ");
                 let reason = format!("unknown goal `{goal}`; expected one of {all}");
                 return Err(Error::invalid("invariants.sometimes", reason));
             }

@@ -205,19 +205,8 @@ impl FaultKind {
 
     /// Returns whether swarm testing may pick this kind in `world`. Kinds that would have no effect
     /// there are excluded.
-    /// Swarm testing gives each seed a random subset of the kinds.
     pub const fn is_sampled_in(self, world: WorldKind) -> bool {
         match self {
-            // The virtual world models neither the bytes of disks, logs and messages, nor
-            // connections or listeners.
-            Self::DiskRot
-            | Self::Bandwidth
-            | Self::BadInput
-            | Self::Reset
-            | Self::HalfOpen
-            | Self::Zombie => {
-                matches!(world, WorldKind::InProcess | WorldKind::Processes)
-            }
             Self::Reorder | Self::MemoryLimit | Self::DoubleStart => {
                 matches!(world, WorldKind::Processes)
             }

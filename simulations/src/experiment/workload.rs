@@ -37,6 +37,8 @@ pub enum WorkloadKind {
     Containment,
     /// Break-ins amid enough failed guessing to use up the limits on messages and responses.
     Noise,
+    /// Syslog over UDP, which a node sheds when it cannot keep up.
+    Datagrams,
 }
 
 impl WorkloadKind {

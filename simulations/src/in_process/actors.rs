@@ -11,6 +11,7 @@ use actors::ports::Buggify;
 use domain::DetectorKind;
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
+use domain::limits::SHARD_CREDITS;
 use domain::lock;
 use flow_control::tree::diff;
 use pipeline::supervision_tree::supervisor_policy;
@@ -19,6 +20,11 @@ use std::sync::Mutex;
 
 /// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const ACTOR_STREAM: u64 = 120;
+
+const FEATURES: &str = "node/detection/shard[0]/features";
+
+/// Each batch needs a credit. The few messages about the state of entities need none.
+const MAX_FEATURES_MESSAGES: u64 = SHARD_CREDITS as u64 + 8;
 
 /// An actor that a fault has selected.
 pub(super) struct SelectedActor {
@@ -201,6 +207,18 @@ impl InProcessWorld {
                 } else {
                     self.hosts[node].actor_faults.failed.insert(path, before);
                 }
+            }
+        }
+    }
+
+    /// Records how full the mailbox through which all events pass has been on each node.
+    pub(super) fn record_mailbox_peaks(&self) {
+        for host in &self.hosts {
+            let listed = directory(host).and_then(|all| host.with_node(|_| all.list()));
+            let features = listed.into_iter().flatten().find(|actor| actor.path == FEATURES);
+            if let Some(mailbox) = features.and_then(|actor| actor.mailbox) {
+                let (peak, limit) = (mailbox.high_water as u64, MAX_FEATURES_MESSAGES);
+                self.record(host.index, JournalEvent::Queue { name: "features", peak, limit });
             }
         }
     }

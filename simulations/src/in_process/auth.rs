@@ -1,7 +1,7 @@
 //! The certificates of a simulated cluster.
 
+use super::environment::START_TIME;
 use crate::intruders::OTHER_CLUSTER;
-use crate::world::START_TIME;
 use cluster::transport::authority::{self, CertifiedKeyPem};
 use cluster::transport::{Credentials, Error, Identity};
 use std::time::{Duration, SystemTime};

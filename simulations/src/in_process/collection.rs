@@ -3,7 +3,6 @@
 //! This must happen during the run, because later updates would hide a violation by its end.
 
 use super::InProcessWorld;
-use crate::journal::JournalEvent;
 use coordination::clock::Stamp;
 use coordination::control_log::ControlLog;
 use coordination::findings::gc::GcFloor;
@@ -55,10 +54,8 @@ impl InProcessWorld {
         }
 
         for (node, id) in collected {
-            match self.check_collected(node, id) {
-                Ok(()) => self.record(node, JournalEvent::Sometimes("closed-threat-collected")),
-                Err(message) => self.record_violation("C6", node, message),
-            }
+            let result = self.check_collected(node, id);
+            lock(&self.env.observer).record_check(node, "C6", result);
         }
     }
 
@@ -76,13 +73,9 @@ impl InProcessWorld {
         };
 
         let before = self.sightings.insert((node, id), now);
-        if let Some(before) = before.filter(|before| before.is_collected && before.is_closed) {
-            if now.is_closed {
-                self.record(node, JournalEvent::Sometimes("removed-threat-closed-again"));
-            } else if now.status <= before.status {
-                let message = format!("garbage-collected finding {id} reappeared");
-                self.record_violation("C6", node, message);
-            }
+        let was_collected = before.filter(|before| before.is_collected && before.is_closed);
+        if !now.is_closed && was_collected.is_some_and(|before| now.status <= before.status) {
+            self.record_violation("C6", node, format!("garbage-collected finding {id} reappeared"));
         }
         false
     }

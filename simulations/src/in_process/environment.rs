@@ -7,7 +7,6 @@ use crate::plan::Plan;
 use crate::run_dir::{DIR_PREFIX, sweep};
 use crate::simulator::net::{SharedNetwork, SimNetwork};
 use crate::simulator::process::{Environment, Kernel, Machine};
-use crate::world::START_TIME;
 use cluster::transport::Identity;
 use domain::lock;
 use models::bundle::Bundle;
@@ -21,6 +20,9 @@ use tempfile::TempDir;
 
 /// A failure of the harness, which makes a run inconclusive.
 pub type SetupError = Box<dyn std::error::Error + Send + Sync>;
+
+/// Wall time at the start of a run. It is arbitrary, but the same for all runs.
+pub const START_TIME: i64 = 1_790_000_000_000_000;
 
 const FIRST_PORT: u16 = 7_000;
 
@@ -99,6 +101,9 @@ impl SharedEnv {
 
         if self.plan.has_workload(WorkloadKind::Searches) {
             config.archive.seal_secs = SEAL_SECS;
+        }
+        if self.plan.has_workload(WorkloadKind::Datagrams) {
+            config.syslog.push(toml::from_str(&super::datagrams::listener(at))?);
         }
         if self.plan.has_workload(WorkloadKind::Rotations) {
             config.vault.seal = Some(vault::Scope::All);

@@ -52,6 +52,8 @@ pub struct Host {
     pub rate: f64,
     pub fault_points: Arc<FaultPoints>,
     pub actor_faults: ActorFaults,
+    /// The number of datagrams that have reached the current process.
+    pub datagrams: u64,
 }
 
 fn new_disk(plan: &Plan, index: usize, incarnation: u64) -> Disk {
@@ -80,6 +82,7 @@ impl Host {
             rate: 1.0,
             fault_points: Arc::default(),
             actor_faults: ActorFaults::default(),
+            datagrams: 0,
         }
     }
 
@@ -100,6 +103,7 @@ impl Host {
         self.report = Arc::default();
         self.fault_points = Arc::default();
         self.actor_faults = ActorFaults::default();
+        self.datagrams = 0;
 
         let probes = Probes {
             node: self.index,

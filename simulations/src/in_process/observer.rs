@@ -96,9 +96,7 @@ impl Observer {
     ) {
         for (request, reply) in requests.iter().zip(replies) {
             let index_of = |id| self.ids.iter().position(|known| *known == Some(id));
-            let regions = &self.plan.regions;
-            let events =
-                self.committed.record_applied(index, request, reply, log, regions, index_of);
+            let events = self.committed.record_applied(index, request, reply, log, index_of);
             for event in events {
                 self.record(None, event);
             }

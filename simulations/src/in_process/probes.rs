@@ -15,6 +15,7 @@ use cluster::consensus::TimingProfile;
 use cluster::member::MemberDeps;
 use cluster::topology::ClusterView;
 use datapath::Layout;
+use domain::verdict::Absence;
 use domain::{Ballot, SourceNames, Verdict, lock};
 use features::FeatureBatch;
 use std::sync::{Arc, Mutex};
@@ -53,7 +54,8 @@ impl Instrumentation for Probes {
             election_max: Duration::from_micros(election_max),
             install_snapshot: Duration::from_secs(5),
         };
-        MemberDeps { storage: deps.storage.with_observer(Arc::new(log)), findings, profile, ..deps }
+        let storage = deps.storage.with_observer(Arc::new(log));
+        MemberDeps { storage, findings, profile, snapshot_every: tuning.snapshot_entries, ..deps }
     }
 
     fn verdict_observer(
@@ -99,6 +101,16 @@ impl VerdictObserver for VerdictRecorder {
         let site = u32::from(batch.site.0);
         let slice = Layout::containing(&*self.view, site)
             .map_or(site, |(layout, index)| layout.slice(index));
+
+        // Only the reply that a hung detector sends when it is abandoned reports a failure.
+        let is_missing = |reason| {
+            let mut votes = verdicts.iter().flat_map(|verdict| &verdict.votes);
+            votes.any(|vote| vote.ballot == Ballot::Missing(reason))
+        };
+        let used = is_missing(Absence::Failed);
+        if used || is_missing(Absence::Late) {
+            observer.record(self.node, JournalEvent::StaleReply { used });
+        }
 
         for verdict in verdicts {
             let source = self.sources.get(batch.source_of(verdict.event));

@@ -98,6 +98,3 @@ async fn await_outcome<S: Scenario>(cx: &Context, scenario: &mut S) {
         cx.check(invariant, last);
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -3,13 +3,11 @@
 //!
 //! Simulated time passes only in `tick`, so waiting means ticking until a condition holds.
 
-use super::environment::{EDGE_NODE, SetupError};
+use super::environment::{EDGE_NODE, START_TIME, SetupError};
 use super::{Error, InProcessWorld, ScheduledEvent, actuators, scenarios};
 use crate::experiment::WorkloadKind;
-use crate::journal::GroundTruth;
 use crate::operations::prepare_bundles;
 use crate::plan::{MILLI, Micros, SECOND};
-use crate::world::{START_TIME, finding_record};
 use admin::ClusterClient;
 use cluster::BoxFuture;
 use cluster::control::{self, ControlRequest};
@@ -18,7 +16,9 @@ use coordination::control_log::{Client, Command, CommandRequest};
 use coordination::findings::{ReplicatedFinding, SourceCount};
 use coordination::roles::Role;
 use coordination::spread::WORKLOADS;
-use domain::lock;
+use domain::entity::Entity;
+use domain::{Finding, FindingClass, FindingId, Severity, Timestamp, lock};
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -66,6 +66,7 @@ impl InProcessWorld {
         self.due.clear();
         self.schedule_faults();
         self.schedule_edge_outage();
+        self.schedule_datagrams();
         self.push(self.env.plan.duration, ScheduledEvent::Heal);
         self.push(0, ScheduledEvent::Poll);
 
@@ -145,8 +146,7 @@ impl InProcessWorld {
         has_sites && self.active_workloads() == WORKLOADS && self.hosts.iter().all(is_ready)
     }
 
-    /// Registers three bundles that are ready on all nodes, matching the initial state of
-    /// [`crate::world`].
+    /// Registers three bundles that are ready on all nodes, for clients to activate.
     fn register_bundles(&mut self) -> Result<(), Error> {
         let ids: Vec<u64> = self.hosts.iter().filter_map(|host| host.id).collect();
         for command in prepare_bundles(&ids) {
@@ -215,9 +215,8 @@ impl InProcessWorld {
         let mut findings = Vec::new();
         for key in 0..keys.min(MAX_FINDINGS) {
             let at = key as usize % self.hosts.len();
-            let count = SourceCount { source: u64::from(key), segment: 0, offset: 1, verdicts: 1 };
-            let wall = START_TIME + (self.now / MILLI * MILLI) as i64;
-            let record = finding_record(key, GroundTruth::KnownBad, wall, count);
+            let wall = Timestamp::from_micros(START_TIME + (self.now / MILLI * MILLI) as i64);
+            let record = scan_finding(key, wall);
             findings.push(record.clone());
 
             self.hosts[at].with_node(|node| {
@@ -228,4 +227,27 @@ impl InProcessWorld {
         }
         findings
     }
+}
+
+/// Returns a finding with one event. Hosts are numbered from 10.0.0.0.
+fn scan_finding(host: u32, at: Timestamp) -> ReplicatedFinding {
+    let entity = Entity::Host(domain::Host::Ip(Ipv4Addr::from(0x0a00_0000 + host).into()));
+    let finding = Finding {
+        id: FindingId::new(&entity, FindingClass::Scan, at.hour()),
+        entity,
+        class: FindingClass::Scan,
+        technique: None,
+        severity: Severity::Medium,
+        score: 5.0,
+        first_seen: at,
+        last_seen: at,
+        count: 1,
+        targets: Default::default(),
+        rules: Default::default(),
+        voters: Default::default(),
+        missing: Default::default(),
+        labels: Default::default(),
+    };
+    let count = SourceCount { source: u64::from(host), segment: 0, offset: 1, verdicts: 1 };
+    ReplicatedFinding::from_finding(&finding, count)
 }

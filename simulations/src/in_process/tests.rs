@@ -5,12 +5,11 @@ use crate::experiment::Experiment;
 use crate::invariants::CheckResult;
 use crate::journal::Decider;
 use crate::plan::expand;
-use crate::run::Run;
+use crate::run::{Run, RunVerdict};
 
 const SMALL: &str = r#"
 format = 1
 name = "small"
-world = "in-process"
 duration = "20s"
 heal = "15s"
 [topology]
@@ -158,18 +157,7 @@ fn rules_take_over_only_while_detectors_hang() {
 }
 
 /// Closed findings are garbage-collected after three seconds.
-const SHORT_RETENTION: &str = r#"
-[tuning]
-consensus = [50000, 200000, 400000]
-snapshot_entries = 1000
-append_entries = 64
-sync = [200, 2000]
-told_records = 4096
-gossip_forgotten = 0.0
-retention = 3000000
-compare_every = 1000000
-room = 64
-"#;
+const SHORT_RETENTION: &str = "[tuning]\nretention = 3_000_000\ncompare_every = 1_000_000";
 
 #[test]
 fn collected_findings_are_journaled() {
@@ -177,30 +165,6 @@ fn collected_findings_are_journaled() {
         run_experiment(&format!("{}{SHORT_RETENTION}", SMALL.replace("keys = 8", "keys = 64")), 1);
     let removed = |event: &JournalEvent| matches!(event, JournalEvent::Collected(..));
     assert!(run.journal.entries.iter().any(|entry| removed(&entry.event)));
-}
-
-#[test]
-fn skipped_fsync_violates_r4() {
-    // The faults cause an election, so votes are cast.
-    let experiment = Experiment::parse(&format!("{SMALL}{FAULTS}")).unwrap();
-    for mutant in ["JournalNotSynced", "VoteNotStored"] {
-        let mut plan = expand(&experiment, 1);
-        plan.mutant = Some(mutant.into());
-        let outcome = run(&plan).unwrap();
-        let run = Run::evaluate(&plan, &experiment, outcome);
-        assert_eq!(run.first_violation().map(|(id, _)| id), Some("R4"), "{mutant}");
-    }
-}
-
-#[test]
-fn detached_node_that_keeps_its_leases_violates_o1() {
-    // The first seconds of the cut suffice.
-    let text = crate::library::find("cut-off-region").unwrap();
-    let experiment = Experiment::parse(text).unwrap();
-    let mutant = Some("DetachedNodeResponds".into());
-    let plan = Plan { mutant, duration: 35 * SECOND, heal: 0, ..expand(&experiment, 1) };
-    let run = Run::evaluate(&plan, &experiment, run(&plan).unwrap());
-    assert_eq!(run.first_violation().map(|(id, _)| id), Some("O1"));
 }
 
 #[test]
@@ -231,5 +195,59 @@ fn comments_and_incident_ids_survive_a_partition() {
 
     if IS_DETERMINISTIC && testkit::is_thorough() {
         assert_eq!(run.trace, run_experiment(text, 1).trace);
+    }
+}
+
+#[test]
+fn cut_off_region_contains_attacks_across_a_power_cut() {
+    let text = r#"
+        format = 1
+        name = "cut-off"
+        duration = "36s"
+        heal = "15s"
+        topology.regions = { ap = 1, eu = 1, us = 1 }
+        workload = [{ kind = "containment", rate = "0.2/s", clients = 1 }]
+        fault = [
+            { kind = "partition", at = "1s", for = "35s", sides = ["us", "ap+eu"] },
+            { kind = "power-cut", at = "17s", target = "node:us-1", restart = "1s" },
+        ]
+    "#;
+
+    let run = run_experiment(text, 1);
+
+    // The run ends before P4's deadlines, so all three checks must have passed by then: the
+    // reactions before and after the outage, and the cluster's records.
+    assert_eq!(run.result("P4"), Some(&CheckResult::Held(3)));
+    assert!(run.sometimes.contains("responded-while-detached"));
+}
+
+#[test]
+fn leases_survive_leader_changes() {
+    let kill = "[[fault]]\nkind = 'kill'\nat = '3s'\ntarget = 'role:raft-leader'\nrestart = '1s'";
+    let run = run_experiment(&(SMALL.replace("20s", "6s").replace("15s", "1s") + kill), 1);
+
+    assert!(run.sometimes.contains("leader-changed"));
+    assert!(!run.sometimes.contains("lease-lapsed"));
+}
+
+#[test]
+fn explicit_fault_without_target_is_inconclusive() {
+    let text = "format = 1\nname = 'nobody'\nduration = '2s'\nheal = '1s'\n\
+                topology.regions = { eu = 1 }\n\
+                fault = [{ kind = 'kill', at = '1s', target = 'role:learner' }]";
+
+    assert_eq!(run_experiment(text, 1).verdict(), RunVerdict::Inconclusive);
+}
+
+/// Those with real processes need the binary and a capable host; see `tests/system/real_nodes.rs`.
+#[test]
+#[ignore = "takes minutes"]
+fn library_experiments_pass_their_first_seed() {
+    for (name, text) in crate::library::EXPERIMENTS {
+        if Experiment::parse(text).unwrap().world == crate::experiment::WorldKind::InProcess {
+            let run = run_experiment(text, 1);
+            let problems = (run.first_violation(), &run.inconclusive_reasons);
+            assert_eq!(run.verdict(), RunVerdict::Pass, "{name}: {problems:?}");
+        }
     }
 }

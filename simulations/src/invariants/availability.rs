@@ -1,7 +1,7 @@
 //! X2: once a healthy core exists, every kind of operation succeeds again, regardless of the other
 //! nodes' state. TigerBeetle's simulator calls this liveness mode.
 
-use super::{CheckContext, CheckResult, Invariant, one_owner};
+use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::{JournalEvent, Operation};
 use crate::plan::{Micros, SECOND};
 use std::collections::BTreeMap;
@@ -32,8 +32,6 @@ const fn kind(operation: &Operation) -> &'static str {
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let Some(healed) = case.healed_at() else { return CheckResult::Held(0) };
     let deadline = (healed + case.bound).min(case.plan.end());
-    // Ingest cannot succeed before this time, because some workloads may still lack an owner.
-    let owned = healed + one_owner::trust_delay(case);
 
     let mut open = BTreeMap::new();
     // The number of operations of each kind that count, and the position of the first.
@@ -43,9 +41,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         match &entry.event {
             JournalEvent::Invoked { op, operation } => {
                 open.insert(*op, kind(operation));
-                let earliest =
-                    if matches!(operation, Operation::Ingest { .. }) { owned } else { healed };
-                if entry.at > healed && entry.at.max(earliest) + GRACE_PERIOD <= deadline {
+                if entry.at > healed && entry.at + GRACE_PERIOD <= deadline {
                     let (count, _) = invoked.entry(kind(operation)).or_insert((0, position));
                     *count += 1;
                     // An earlier success is no evidence for this operation.
@@ -103,24 +99,6 @@ mod tests {
         {
             bench.at(61_000_000 + op as u64 * 1_000_000).op(op as u64, operation, done);
             assert_eq!(bench.check(&INVARIANT).is_held(), op == 0);
-        }
-    }
-
-    #[test]
-    fn ingest_may_wait_while_voters_regain_trust() {
-        for owed in [None, Some(8)] {
-            let mut bench = JournalBuilder::default();
-            bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0, 1, 2] });
-            let operation = |end| Operation::Ingest { source: 1, start: end - 4, end };
-            bench.op(1, operation(4), OperationResult::Ingested).op(
-                2,
-                operation(8),
-                OperationResult::Unknown,
-            );
-            if let Some(beats) = owed {
-                bench.record(None, JournalEvent::HeartbeatsOwed(beats));
-            }
-            assert_eq!(bench.check(&INVARIANT).is_held(), owed.is_some());
         }
     }
 

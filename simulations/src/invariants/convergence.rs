@@ -13,8 +13,8 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    // With permanent packet loss or too few repair rounds, differences at the end are legitimate.
-    if case.is_lossy() || !case.must_converge() {
+    // With permanent packet loss, differences at the end are legitimate.
+    if case.is_lossy() {
         return CheckResult::Held(0);
     }
 
@@ -64,10 +64,6 @@ mod tests {
         assert_eq!(bench.check(&INVARIANT), CheckResult::Held(2), "a node that is down is ignored");
         bench.record(1, knows(2));
         assert!(!bench.check(&INVARIANT).is_held());
-        bench.plan.tuning.gossip_forgotten = 0.1;
-        assert!(bench.check(&INVARIANT).is_held(), "three anti-entropy rounds per node");
-        bench.plan.tuning.compare_every = 500_000;
-        assert!(!bench.check(&INVARIANT).is_held(), "thirty anti-entropy rounds per node");
         bench.record(2, JournalEvent::Up);
         assert!(bench.check(&INVARIANT).is_held(), "a node has just started");
     }

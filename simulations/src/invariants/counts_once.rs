@@ -2,11 +2,10 @@
 //!
 //! The journal has a `Verdict` for each scoring during the run, and ends with each node's `Counted`
 //! totals and its `FindingsDigest`. A total may neither exceed the distinct flagged events nor miss
-//! an acknowledged one. A *known-bad* event was generated to match a rule.
+//! an acknowledged one.
 
 use super::{CheckContext, CheckResult, Invariant};
-use crate::experiment::WorldKind;
-use crate::journal::{GroundTruth, JournalEvent, Operation, OperationResult};
+use crate::journal::{JournalEvent, Operation, OperationResult};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -18,30 +17,23 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    // The offsets of the flagged events, by host, `known_bad` and source.
-    let mut scored: BTreeMap<(Option<u32>, bool, u32), BTreeSet<u64>> = BTreeMap::new();
+    // The offsets of the flagged events, by host and source.
+    let mut scored: BTreeMap<(Option<u32>, u32), BTreeSet<u64>> = BTreeMap::new();
     // By node and source.
     let mut counted: BTreeMap<(Option<u32>, u32), u64> = BTreeMap::new();
-    // A virtual node can count a verdict and crash before the verdict is journaled.
-    let slack = if case.plan.world == WorldKind::InProcess { 0 } else { in_flight(case) };
     let mut checked = 0;
 
     for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::Verdict(verdict) if verdict.flagged => {
-                // Real nodes have several finding classes per host, which do not map to the ground
-                // truth.
-                let known_bad = case.plan.world != WorldKind::InProcess
-                    && verdict.truth == GroundTruth::KnownBad;
                 // Also count it under no host, for the findings about an account.
-                for (host, known_bad) in [(Some(verdict.host), known_bad), (None, false)] {
-                    let events = scored.entry((host, known_bad, verdict.source)).or_default();
-                    events.insert(verdict.offset);
+                for host in [Some(verdict.host), None] {
+                    scored.entry((host, verdict.source)).or_default().insert(verdict.offset);
                 }
             }
-            JournalEvent::Counted { host, known_bad, source, verdicts } => {
-                let events = scored.get(&(host, known_bad, source)).map_or(0, BTreeSet::len);
-                if verdicts > events as u64 + slack {
+            JournalEvent::Counted { host, source, verdicts } => {
+                let events = scored.get(&(host, source)).map_or(0, BTreeSet::len);
+                if verdicts > events as u64 {
                     let message = format!("findings count {verdicts} events instead of {events}");
                     return CheckResult::broken(entry.at, message, [position]);
                 }
@@ -83,13 +75,9 @@ fn find_undercount(
 /// Returns a lower bound on each source's verdict count: the events that were acknowledged at least
 /// one bound before the end and flagged by every node that scored them.
 ///
-/// All real nodes eventually count these, unless a disk was lost or closed findings were collected.
+/// All nodes eventually count these, unless a disk was lost or closed findings were collected.
 /// An event may be counted twice if two owners attributed it to different findings.
 fn min_counts(case: &CheckContext<'_>) -> BTreeMap<u32, u64> {
-    if case.plan.world != WorldKind::InProcess {
-        return BTreeMap::new();
-    }
-
     let mut requests = BTreeMap::new();
     let mut acknowledged: BTreeMap<u32, u64> = BTreeMap::new();
     let mut flagged: BTreeMap<(u32, u64), bool> = BTreeMap::new();
@@ -123,17 +111,6 @@ fn min_counts(case: &CheckContext<'_>) -> BTreeMap<u32, u64> {
     counts
 }
 
-/// Returns the number of events that may have been counted but not journaled because a node crashed
-/// in between.
-fn in_flight(case: &CheckContext<'_>) -> u64 {
-    let downs =
-        case.entries().filter(|(_, entry)| entry.event == JournalEvent::Down).count() as u64;
-    let batch =
-        case.plan.workloads.iter().map(|workload| u64::from(workload.batch)).max().unwrap_or(1);
-    // One more batch may be in flight at the end of the run.
-    (downs + 1) * batch
-}
-
 #[cfg(test)]
 mod tests {
     use super::super::test_bench::{JournalBuilder, verdict};
@@ -142,16 +119,10 @@ mod tests {
 
     #[test]
     fn detects_double_count() {
-        let counted = |verdicts| JournalEvent::Counted {
-            host: Some(5),
-            known_bad: true,
-            source: 1,
-            verdicts,
-        };
+        let counted = |verdicts| JournalEvent::Counted { host: Some(5), source: 1, verdicts };
         let mut bench = JournalBuilder::default();
         for offset in 1..=4 {
-            let record =
-                VerdictRecord { flagged: true, truth: GroundTruth::KnownBad, ..verdict(offset) };
+            let record = VerdictRecord { flagged: true, ..verdict(offset) };
             bench.record(0, JournalEvent::Verdict(record));
         }
         bench.record(0, counted(4));
@@ -164,7 +135,6 @@ mod tests {
     fn detects_uncounted_acked_event() {
         let counted = |verdicts| {
             let mut bench = JournalBuilder::default();
-            bench.plan.world = WorldKind::InProcess;
             bench.record(0, JournalEvent::Up);
             for offset in 1..=4 {
                 let flagged = offset != 3;
@@ -176,8 +146,7 @@ mod tests {
                 Operation::Ingest { source: 1, start: 0, end: 3 },
                 OperationResult::Ingested,
             );
-            let counted =
-                JournalEvent::Counted { host: None, known_bad: false, source: 1, verdicts };
+            let counted = JournalEvent::Counted { host: None, source: 1, verdicts };
             let knows = JournalEvent::FindingsDigest { digest: 1, floor: None, findings: 1 };
             bench.at(60_000_000).record(None, JournalEvent::Heals { core: vec![0] });
             bench.at(75_000_000).record(0, counted).record(0, knows).check(&INVARIANT)

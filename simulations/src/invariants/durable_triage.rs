@@ -83,7 +83,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             continue;
         }
 
-        let spreads = case.must_converge() && *requested_at <= cutoff;
+        let spreads = *requested_at <= cutoff;
         for node in settled.iter().filter(|node| spreads || *node == writer) {
             // A closed finding is collected together with its updates, and a returning node may
             // reintroduce it without the later ones.
@@ -122,9 +122,6 @@ mod tests {
         assert!(bench.check(&INVARIANT).is_held());
         bench.record(1, JournalEvent::LatestTriage { finding, stamp: stamp(4) });
         assert!(!bench.check(&INVARIANT).is_held());
-        bench.plan.tuning.gossip_forgotten = 0.2;
-        assert!(bench.check(&INVARIANT).is_held(), "the gossip was dropped");
-        bench.plan.tuning.gossip_forgotten = 0.0;
         bench.plan.links[0][0].loss = 0.1;
         assert!(!bench.check(&INVARIANT).is_held(), "the update had time to spread");
         bench.plan.links[0][0].loss = 0.0;

@@ -1,25 +1,16 @@
-//! X1: no panics, no event storms and no unreadable state.
-//!
-//! An *event storm* is a simulation that exceeds its limit of steps. The whole run counts as one
-//! checked case.
+//! X1: no panics, no hangs and no unreadable state. The whole run counts as one checked case.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;
 
-pub(super) const INVARIANT: Invariant = Invariant {
-    id: "X1",
-    description: "no panics, event storms or unreadable state",
-    bound: None,
-    check,
-};
+pub(super) const INVARIANT: Invariant =
+    Invariant { id: "X1", description: "no panics, hangs or unreadable state", bound: None, check };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     for (position, entry) in case.entries() {
-        // Violations that the harness recorded during the run count as X1, except those of the
-        // listed invariants, whose own checkers report them.
+        // Violations that the harness recorded count as X1, unless they have their own invariant.
         if let JournalEvent::Broken { invariant, message } = &entry.event
-            && !["R4", "P4", "S1", "S2", "N1", "N2", "Q1", "Q2", "V1", "V2", "G1"]
-                .contains(invariant)
+            && (*invariant == "X1" || super::description(invariant).is_empty())
         {
             return CheckResult::broken(entry.at, format!("{invariant}: {message}"), [position]);
         }

@@ -1,27 +1,21 @@
-//! R3: all nodes apply the same entries in the same order, and each term has at most one leader.
-//!
-//! The latter is checked only in the virtual world, which follows the Raft paper. openraft orders
-//! leaders by term and then by node ID, so a node with a higher ID can supersede a leader within
-//! the same term.
+//! R3: all nodes apply the same entries in the same order.
 //!
 //! A `chain` is a hash of all log entries up to an index, and a `digest` a hash of the state after
 //! them.
 
 use super::{CheckContext, CheckResult, Invariant};
-use crate::experiment::WorldKind;
 use crate::journal::JournalEvent;
 use std::collections::BTreeMap;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "R3",
-    description: "each Raft term has one leader, and all nodes have the same log and state",
+    description: "all nodes have the same control log and state",
     bound: None,
     check,
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    // The first leader, hash and digest seen for a term or index, with its position in the journal.
-    let mut leaders: BTreeMap<u64, (Option<u32>, usize)> = BTreeMap::new();
+    // The first hash and digest seen for an index, with its position in the journal.
     let mut chains: Vec<Option<(u64, usize)>> = Vec::new();
     let mut states: BTreeMap<u64, (u64, usize)> = BTreeMap::new();
     let mut last_applied: BTreeMap<Option<u32>, u64> = BTreeMap::new();
@@ -29,13 +23,6 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
 
     for (position, entry) in case.entries() {
         match entry.event {
-            JournalEvent::Leads { term } if case.plan.world == WorldKind::Virtual => {
-                let (leader, first) = *leaders.entry(term).or_insert((entry.subject, position));
-                if leader != entry.subject {
-                    let message = format!("Raft term {term} has two leaders");
-                    return CheckResult::broken(entry.at, message, [first, position]);
-                }
-            }
             // A restarted node may apply entries again, and a snapshot may skip some.
             JournalEvent::Up => {
                 last_applied.remove(&entry.subject);
@@ -78,17 +65,6 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
 mod tests {
     use super::super::test_bench::JournalBuilder;
     use super::*;
-
-    #[test]
-    fn detects_two_leaders_in_one_term() {
-        let mut bench = JournalBuilder::default();
-        bench.record(0, JournalEvent::Leads { term: 3 }).record(1, JournalEvent::Leads { term: 4 });
-        assert!(bench.check(&INVARIANT).is_held());
-        bench.record(1, JournalEvent::Leads { term: 3 });
-        assert!(!bench.check(&INVARIANT).is_held());
-        bench.plan.world = WorldKind::InProcess;
-        assert!(bench.check(&INVARIANT).is_held());
-    }
 
     #[test]
     fn detects_diverged_entry_gap_or_state() {

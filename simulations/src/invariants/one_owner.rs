@@ -1,13 +1,13 @@
 //! O2: soon after healing, every workload has an owner with a valid lease.
 //!
 //! An `Acts` entry gives the number of a node's valid leases. The leader moves a failed node's
-//! workloads only once enough voters agree on the failure, which can take longer in the two cases
-//! below.
+//! workloads only once enough voters agree on the failure, which can take longer after a disk
+//! was lost.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;
 use crate::plan::{Micros, SECOND};
-use cluster::coordinator::limits::{HEARTBEAT_INTERVAL, QUIET_PERIOD, ROUND_TIMEOUT};
+use cluster::coordinator::limits::QUIET_PERIOD;
 use coordination::spread::WORKLOADS;
 use std::time::Duration;
 
@@ -23,9 +23,7 @@ const HANDOVER_TIMEOUT: Micros = 8 * SECOND;
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let Some(healed) = case.healed_at() else { return CheckResult::Held(0) };
-    // `quorum_delay` adds to the bound, while `trust_delay` counts from healing and overlaps it.
-    let delay = quorum_delay(case, healed).max(trust_delay(case).saturating_sub(case.bound));
-    let deadline = healed + case.bound + delay;
+    let deadline = healed + case.bound + quorum_delay(case, healed);
     if deadline > case.plan.end() {
         return CheckResult::Held(0);
     }
@@ -121,20 +119,6 @@ fn quorum_delay(case: &CheckContext<'_>, healed: Micros) -> Micros {
     if lost && started { QUIET_PERIOD.as_micros() as Micros } else { 0 }
 }
 
-/// Returns the time after healing that is needed to commit node failures when links flapped and no
-/// voter can be spared.
-///
-/// The leader moves no workloads until enough voters trust each other again and have reported so in
-/// a heartbeat. It then waits one quiet period and runs a round.
-pub(super) fn trust_delay(case: &CheckContext<'_>) -> Micros {
-    let owed = case.entries().find_map(|(_, entry)| match entry.event {
-        JournalEvent::HeartbeatsOwed(heartbeats) => Some(heartbeats),
-        _ => None,
-    });
-    let Some(heartbeats) = owed else { return 0 };
-    (HEARTBEAT_INTERVAL * (heartbeats + 1) + QUIET_PERIOD + ROUND_TIMEOUT).as_micros() as Micros
-}
-
 #[cfg(test)]
 mod tests {
     use super::super::test_bench::JournalBuilder;
@@ -178,18 +162,5 @@ mod tests {
         assert!(!bench.check(&INVARIANT).is_held(), "durability is not confirmed");
         bench.record(1, JournalEvent::Acts { workloads: 32 });
         assert!(bench.check(&INVARIANT).is_held());
-    }
-
-    #[test]
-    fn bound_extends_while_voters_regain_trust() {
-        for (owed, held) in [(8, false), (16, true)] {
-            let mut bench = JournalBuilder::default();
-            bench.record(0, JournalEvent::Acts { workloads: 32 });
-            bench.at(60_000_000).record(None, JournalEvent::HeartbeatsOwed(owed));
-            bench.record(None, JournalEvent::Heals { core: vec![0, 1] });
-            bench.at(70_200_000).record(1, JournalEvent::Acts { workloads: 32 });
-            bench.at(71_000_000).record(None, JournalEvent::Inconclusive(String::new()));
-            assert_eq!(bench.check(&INVARIANT).is_held(), held, "{owed} heartbeats");
-        }
     }
 }

@@ -26,7 +26,7 @@ pub(super) struct FinalIncidents<'a> {
     expired: BTreeSet<IncidentId>,
     disk_lost_at: BTreeMap<u32, Micros>,
     /// Later writes may not have reached the other nodes. With `None`, that holds for all writes.
-    cutoff: Option<Micros>,
+    cutoff: Micros,
 }
 
 impl<'a> FinalIncidents<'a> {
@@ -49,7 +49,7 @@ impl<'a> FinalIncidents<'a> {
 
         shown.retain(|(_, findings)| findings.iter().any(|finding| collected.contains(finding)));
         let expired = shown.into_iter().map(|(id, _)| *id).collect();
-        let cutoff = case.must_converge().then(|| case.plan.end().saturating_sub(case.bound));
+        let cutoff = case.plan.end().saturating_sub(case.bound);
         Self { settled: case.settled_nodes(), resolved, expired, disk_lost_at, cutoff }
     }
 
@@ -62,7 +62,7 @@ impl<'a> FinalIncidents<'a> {
             return Vec::new();
         }
 
-        let spreads = self.cutoff.is_some_and(|cutoff| at <= cutoff);
+        let spreads = at <= self.cutoff;
         self.settled.iter().copied().filter(|node| spreads || *node == origin).collect()
     }
 }

@@ -1,21 +1,19 @@
-//! T2: a reply from an actor is ignored once that actor is known to have exited.
+//! T2: a detector's reply is ignored once the ensemble has given up on that detector.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "T2",
-    description: "scoring never uses a reply from an actor that is known to have exited",
+    description: "scoring never uses a reply from a detector that was given up",
     bound: None,
     check,
 };
 
-/// Checks each `StaleReply` in a simulated run's journal, which records whether such a reply was
-/// used. `None` skips the other entries.
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match entry.event {
         JournalEvent::StaleReply { used: true } => {
-            Some(Err("an event was scored with a reply from an actor that had exited".into()))
+            Some(Err("an event was scored with the reply of an abandoned detector".into()))
         }
         JournalEvent::StaleReply { used: false } => Some(Ok(())),
         _ => None,

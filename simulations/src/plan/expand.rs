@@ -40,7 +40,7 @@ pub fn expand(experiment: &Experiment, seed: u64) -> Plan {
         experiment: experiment.name.clone(),
         seed,
         world: match experiment.world {
-            WorldKind::All => WorldKind::Virtual,
+            WorldKind::All => WorldKind::InProcess,
             one => one,
         },
         duration: micros(experiment.duration),

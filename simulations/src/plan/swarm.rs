@@ -118,11 +118,14 @@ pub(super) fn add_scenarios(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut Rng)
         let action = FaultAction::Intruders(random_target(plan, rng));
         add_fault(plan, "strangers", at, 5 * SECOND, action);
     }
-    if has(FaultFamily::Load) && rng.chance(0.15) {
-        add_overload(plan, rng);
+    if has(FaultFamily::Net) && rng.chance(0.25) {
+        add_region_outage(plan, rng);
     }
-    if has(FaultFamily::Actor) && rng.chance(0.1) {
+    if has(FaultFamily::Actor) && rng.chance(0.25) {
         add_hung_detectors(plan, rng);
+    }
+    if has(FaultFamily::Actor) && rng.chance(0.25) {
+        add_fatal_crash(plan, rng);
     }
     if has(FaultFamily::Storage) && has(FaultFamily::Load) && rng.chance(0.1) {
         add_slow_followers(plan, rng);
@@ -133,12 +136,20 @@ pub(super) fn add_scenarios(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut Rng)
     }
 }
 
-/// Makes clients send 40 times as fast to a tiny queue, so that nodes must drop events.
-fn add_overload(plan: &mut Plan, rng: &mut Rng) {
+/// Cuts off a region for long enough that it detaches, and needs a snapshot afterwards.
+fn add_region_outage(plan: &mut Plan, rng: &mut Rng) {
+    let at = random_duration(rng, 5 * SECOND, 10 * SECOND);
+    let isolated = LinkScope::Shape(PartitionShape::Isolate, Some(random_region(plan, rng)));
+    let cut = FaultAction::Partition(isolated, Direction::Both);
+    add_fault(plan, "region-outage", at, 20 * SECOND, cut);
+}
+
+/// Kills an actor that cannot be restarted alone, so that its supervisor escalates.
+fn add_fatal_crash(plan: &mut Plan, rng: &mut Rng) {
     let at = random_duration(rng, 6 * SECOND, plan.duration.max(7 * SECOND));
-    // The pipeline then admits only one batch at a time.
-    plan.tuning.room = 1;
-    add_fault(plan, "no-room", at, 3 * SECOND, FaultAction::Burst(40.0));
+    let share = 0.5;
+    let action = FaultAction::ActorKill(Target::Actor("**/ensemble".into()), share);
+    add_fault(plan, "ensemble-crashes", at, 0, action);
 }
 
 /// Hangs all detectors for long enough that their circuit breakers stop calling them.
@@ -332,7 +343,7 @@ fn random_actors(rng: &mut Rng) -> Target {
 }
 
 /// Randomizes each node-internal parameter in some of the seeds. The limits become so small that
-/// a run of a minute reaches them, and so takes snapshots, splits messages and deletes findings.
+/// a run of a minute reaches them, and so takes snapshots and deletes findings.
 fn random_tuning(base: &Tuning, rng: &mut Rng) -> Tuning {
     let mut tuning = base.clone();
     if rng.chance(0.1) {
@@ -343,23 +354,9 @@ fn random_tuning(base: &Tuning, rng: &mut Rng) -> Tuning {
     if rng.chance(0.25) {
         tuning.snapshot_entries = 5 + rng.below(50) as u64;
     }
-    if rng.chance(0.25) {
-        tuning.append_entries = 4;
-    }
-    if rng.chance(0.25) {
-        tuning.gossip_records = 8 + rng.below(8);
-    }
-    if rng.chance(0.25) {
-        // The share of gossip that is dropped, which the periodic comparisons must repair.
-        tuning.gossip_forgotten = rng.range(0.05, 0.5);
-    }
     if rng.chance(0.5) {
         tuning.retention = random_duration(rng, SECOND, 20 * SECOND);
         tuning.compare_every = random_duration(rng, 300 * MILLI, 3 * SECOND);
-    }
-    if rng.chance(0.25) {
-        // The number of batches that detection admits at once.
-        tuning.room = 1 + rng.below(4);
     }
     if rng.chance(0.25) {
         // The shortest and the longest fsync.

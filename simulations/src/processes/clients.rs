@@ -1,6 +1,6 @@
 //! Workload clients. Each performs one operation at a time over the real transport, authenticated
-//! by a certificate. As in the virtual world, its operations derive from the seed, the client index
-//! and the operation number.
+//! by a certificate. Its operations derive from the seed, the client index and the operation
+//! number.
 
 use super::state::SharedState;
 use crate::analyst::Analyst;
@@ -92,6 +92,7 @@ impl Client {
             | WorkloadKind::Sites
             | WorkloadKind::Edge
             | WorkloadKind::Noise
+            | WorkloadKind::Datagrams
             | WorkloadKind::Containment
             | WorkloadKind::Availability => return,
             WorkloadKind::Incidents => {

@@ -81,13 +81,6 @@ fn head(file: &RunReport) -> Html {
                 }
             }
             @for doubt in &file.inconclusive_reasons { p { "Inconclusive: " (doubt) } }
-            @if !file.not_modelled.is_empty() {
-                p {
-                    "This run used the virtual world. To test real nodes, run the experiment with "
-                    code { "--world in-process" } ". The virtual world does not model:"
-                }
-                ul { @for part in &file.not_modelled { li { (part) } } }
-            }
             p {
                 code { (replay) }
                 button type="button" data-copy=(replay) { "Copy" }

@@ -17,8 +17,10 @@ use domain::lock;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
+use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 use std::task::Waker;
+use tokio::sync::mpsc::UnboundedSender;
 use tokio::time::Instant;
 
 /// The simulation time step. No message takes less than a tick, so hosts cannot affect each other
@@ -174,6 +176,7 @@ pub struct SimNetwork {
     now: Micros,
     current_step: Option<HostStep>,
     ports: BTreeMap<u16, Port>,
+    datagram_ports: BTreeMap<u16, UnboundedSender<(Vec<u8>, SocketAddr)>>,
     /// The addresses that have no port number.
     names: BTreeMap<String, u16>,
     /// By sender and receiver.

@@ -8,7 +8,8 @@ use crate::plan::Micros;
 use domain::entropy::mix64;
 use domain::{Timestamp, lock};
 use platform::simulation::{
-    BoxFuture, BoxStream, DiskSpace, FileChange, OutputStream, SimulatedListener, Statics,
+    BoxFuture, BoxStream, DiskSpace, FileChange, OutputStream, SimulatedDatagrams,
+    SimulatedListener, Statics,
 };
 use platform::{Platform, Simulation};
 use std::collections::BTreeMap;
@@ -130,6 +131,11 @@ impl Simulation for Kernel {
         let port = lock(&net).listen(self.machine.host, address.port());
         address.set_port(port.ok_or(ErrorKind::AddrInUse)?);
         Ok(Box::new(SimListener { net, address, has_ended: Arc::clone(&self.has_ended) }))
+    }
+
+    fn bind_datagrams(&self, address: SocketAddr) -> io::Result<SimulatedDatagrams> {
+        self.check_running()?;
+        Ok(lock(&self.machine.net).bind_datagrams(address.port()).ok_or(ErrorKind::AddrInUse)?)
     }
 
     /// Called before each write, so that the disk can refuse it, or undo it at a power cut.

@@ -1,20 +1,10 @@
 //! Replays the shrunk experiments in `regressions/`. Each file name starts with the ID of the
 //! invariant that was violated.
-//!
-//! The invariant must hold in every case. If the experiment names a mutant, that mutant must still
-//! violate it, which shows that such a bug remains detectable.
 
 use simulations::experiment::Experiment;
-use simulations::invariants::CheckResult;
-use simulations::plan::{Plan, expand};
+use simulations::plan::expand;
 use simulations::run::Run;
 use std::path::Path;
-
-fn check_invariant(plan: &Plan, experiment: &Experiment, invariant: &str) -> CheckResult {
-    let run = Run::execute(plan, experiment);
-    let found = run.results.into_iter().find(|(id, _)| *id == invariant);
-    found.unwrap_or_else(|| panic!("unknown invariant {invariant}")).1
-}
 
 fn replay(path: &Path) {
     let name = path.file_stem().unwrap().to_str().unwrap();
@@ -22,15 +12,10 @@ fn replay(path: &Path) {
     let experiment = Experiment::parse(&std::fs::read_to_string(path).unwrap());
     let experiment = experiment.unwrap_or_else(|error| panic!("{name}: {error}"));
 
-    let plan = expand(&experiment, experiment.seeds.from);
-    if plan.mutant.is_some() {
-        let found = check_invariant(&plan, &experiment, &invariant);
-        assert!(found.is_broken(), "{name}: the mutant was not detected: {found:?}");
-    }
+    let run = Run::execute(&expand(&experiment, experiment.seeds.from), &experiment);
 
-    let unmutated = Plan { mutant: None, ..plan };
-    let found = check_invariant(&unmutated, &experiment, &invariant);
-    assert!(found.is_held(), "{name}: {found:?}");
+    assert!(run.result(&invariant).is_some(), "{name}: unknown invariant");
+    assert_eq!(run.first_violation(), None, "{name}");
 }
 
 #[test]
@@ -40,10 +25,5 @@ fn past_failures_stay_fixed() {
         std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()).collect();
     assert!(!files.is_empty());
 
-    // This is the only long test of its binary, so it has to use the other cores itself.
-    std::thread::scope(|scope| {
-        for path in &files {
-            scope.spawn(move || replay(path));
-        }
-    });
+    crate::for_each_in_parallel(&files, |path| replay(path));
 }

@@ -1,26 +1,20 @@
 //! Commands that run many seeds: `run`, `explore` and `mutants`.
 //!
-//! A campaign holds the results of all seeds of one experiment. Simulated times are in
-//! microseconds. With `output.beside`, a node has started this process as a background job, and
-//! reads its output as JSON lines.
-//!
-//! A run fails if it violates an invariant, and shrinking then looks for a smaller plan that still
-//! does. `run.trace` is a hash of the run's events. A coverage goal (`sometimes`) is a situation,
-//! such as a change of leader, that some seed should reach for a pass to mean anything.
+//! With `output.beside`, a node has started this process as a background job, and reads its output
+//! as JSON lines.
 
 use super::{
-    ExploreArgs, MutantsArgs, Output, REPRODUCIBLE_BUILD, Run, background, load_experiment,
-    print_not_modelled, real, single_run,
+    ExploreArgs, MutantsArgs, Output, REPRODUCIBLE_BUILD, Run, background, load_experiment, real,
+    single_run,
 };
 use crate::output_file::{Kind, OutputFile};
 use crate::prompt::progress_bar;
 use anyhow::{Context, Result, bail};
 use domain::lock;
-use domain::mutants::Mutant;
 use serde_json::json;
 use simulations::campaign::{self, Campaign};
-use simulations::experiment::{Experiment, OnFail, SeedRange, WorldKind};
-use simulations::invariants::{CATALOGUE, CheckResult, SOMETIMES, is_checked, is_observable};
+use simulations::experiment::{CoverageGoal, Experiment, OnFail, SeedRange, WorldKind};
+use simulations::invariants::{self, CATALOGUE, CheckResult, is_checked};
 use simulations::mutants;
 use simulations::report;
 use simulations::run::{Run as SeedRun, RunVerdict};
@@ -38,7 +32,6 @@ const STOP_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 pub fn run(arguments: &Run) -> Result<RunVerdict> {
     let mut experiment = load_experiment(&arguments.experiment)?;
     experiment.world = arguments.world.unwrap_or(experiment.world);
-    experiment.check_world().with_context(|| arguments.experiment.clone())?;
     for warning in experiment.warnings() {
         eprintln!("warning: {}: {warning}", arguments.experiment);
     }
@@ -49,11 +42,9 @@ pub fn run(arguments: &Run) -> Result<RunVerdict> {
     }
 
     let mut worst = RunVerdict::Pass;
-    for (world, subdir) in [
-        (WorldKind::Virtual, "virtual"),
-        (WorldKind::InProcess, "in-process"),
-        (WorldKind::Processes, "processes"),
-    ] {
+    for (world, subdir) in
+        [(WorldKind::InProcess, "in-process"), (WorldKind::Processes, "processes")]
+    {
         experiment.world = world;
         let out = arguments.output.out.join(subdir);
         let name = arguments.output.traces.as_ref().and_then(|path| path.file_name());
@@ -78,7 +69,7 @@ fn run_in_world(
 }
 
 pub fn explore(arguments: &ExploreArgs) -> Result<RunVerdict> {
-    let experiment = exploration(arguments.world)?;
+    let experiment = load_experiment("explore")?;
     let duration = Duration::try_from_secs_f64(arguments.minutes * 60.0).context("--duration")?;
     let seeds = SeedRange { from: arguments.from, count: u64::MAX - arguments.from };
 
@@ -96,14 +87,6 @@ pub fn explore(arguments: &ExploreArgs) -> Result<RunVerdict> {
         finished.store(true, Ordering::Relaxed);
         result
     })
-}
-
-fn exploration(world: WorldKind) -> Result<Experiment> {
-    match world {
-        WorldKind::Virtual => load_experiment("explore"),
-        WorldKind::InProcess => load_experiment("explore-in-process"),
-        _ => bail!("exploration requires --world virtual or in-process"),
-    }
 }
 
 /// Runs the seeds, writes the reports and prints the result.
@@ -285,7 +268,6 @@ pub fn as_json(
         "sometimes": campaign.sometimes,
         "missed": campaign.missed_goals(experiment),
         "not_judged": unchecked(experiment.world),
-        "not_modelled": experiment.world.not_modelled(),
         "doubts": campaign.inconclusive_reasons,
         "given_up": campaign.aborted_by,
         "operations": campaign.tally,
@@ -299,16 +281,9 @@ fn unchecked(world: WorldKind) -> Vec<&'static str> {
     CATALOGUE.iter().map(|invariant| invariant.id).filter(|id| !is_checked(id, world)).collect()
 }
 
-fn describe_invariant(id: &str) -> &'static str {
-    CATALOGUE
-        .iter()
-        .find(|invariant| invariant.id == id)
-        .map_or("", |invariant| invariant.description)
-}
-
 fn run_summary(run: &SeedRun) -> serde_json::Value {
     let broken = run.first_violation().map(|(id, finding)| {
-        let description = describe_invariant(id);
+        let description = invariants::description(id);
         let (at, detail) = match finding {
             CheckResult::Broken { at, message: detail, .. } => (*at, &**detail),
             CheckResult::Held(_) | CheckResult::NotChecked => (0, ""),
@@ -330,19 +305,13 @@ pub fn print_summary(
     written: &[PathBuf],
     elapsed: Duration,
 ) {
-    let hours = campaign.virtual_time as f64 / 3.6e9;
-    let minutes = elapsed.as_secs_f64() / 60.0;
     println!("{}: {}", experiment.name, verdict_name(verdict));
     println!(
         "  {} seeds: {} passed, {} inconclusive, {} failed",
         campaign.seeds, campaign.passed, campaign.inconclusive, campaign.failed
     );
-    println!(
-        "  {hours:.1} cluster-hours in {:.1} s ({:.0} seeds and {:.1} cluster-hours a minute)",
-        elapsed.as_secs_f64(),
-        campaign.seeds as f64 / minutes,
-        hours / minutes
-    );
+    let simulated = Duration::from_micros(campaign.simulated_time).as_secs();
+    println!("  {simulated} s of cluster time in {:.1} s", elapsed.as_secs_f64());
     let tally = campaign.tally;
     println!(
         "  operations: {} ok, {} refused, {} failed, {} unknown",
@@ -359,7 +328,7 @@ pub fn print_summary(
 /// Prints the violated invariants, and why seeds were inconclusive or left out.
 fn print_problems(campaign: &Campaign) {
     for (id, count) in &campaign.broken {
-        let description = describe_invariant(id);
+        let description = invariants::description(id);
         println!("  {id} violated in {count} of the seeds; expected: {description}");
         for (seed, run) in campaign.failures.get(id).into_iter().flatten() {
             if let Some((_, CheckResult::Broken { at, message: detail, .. })) =
@@ -384,16 +353,14 @@ fn print_coverage(experiment: &Experiment, campaign: &Campaign) {
     if !unexercised.is_empty() {
         println!("  not exercised by this experiment: {}", unexercised.join(", "));
     }
-    print_not_modelled(experiment.world);
 
-    let goals: Vec<_> =
-        SOMETIMES.iter().filter(|(id, _)| is_observable(id, experiment.world)).collect();
-    let reached = goals.iter().filter(|(id, _)| campaign.sometimes.contains_key(id)).count();
+    let goals: Vec<_> = experiment.reachable_goals().collect();
+    let reached = goals.iter().filter(|goal| campaign.sometimes.contains_key(goal.id)).count();
     println!(
         "  coverage goals reached: {reached} of {} (the `sometimes` setting makes a goal required)",
         goals.len()
     );
-    for (goal, description) in goals {
+    for CoverageGoal { id: goal, description, .. } in goals {
         match campaign.sometimes.get(goal) {
             Some(count) => println!("    {count:7} {goal}: seeds in which {description}"),
             None => println!("          - {goal} (not reached): {description}"),
@@ -412,33 +379,28 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
         bail!("this build has no mutants: build it with `--features mutants`");
     }
 
-    let fits =
-        |mutant: &&Mutant| mutant.name().to_lowercase().contains(&arguments.name.to_lowercase());
-    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let wanted = arguments.name.to_lowercase();
     let mut caught = 0;
     let mut all = 0;
     println!("mutant                   caught at    seed limit  invariant  description");
-    for mutant in Mutant::ALL.iter().filter(fits) {
-        let max_seeds = arguments.seeds.unwrap_or_else(|| mutant.seeds());
-        let experiment = &load_experiment(mutants::experiment_for(*mutant))?;
-        let found = mutants::hunt(experiment, *mutant, max_seeds, threads);
-        all += 1;
-        caught += u64::from(found.caught_by.is_some());
+    for trap in mutants::traps()? {
+        let planned = trap.experiment.seeds;
+        let seeds = SeedRange { count: arguments.seeds.unwrap_or(planned.count), ..planned };
 
-        let (seed, by) = match &found.caught_by {
-            Some((seed, run)) => (
-                format!("seed {seed}"),
-                run.first_violation().map(|(id, _)| id).unwrap_or_default(),
-            ),
-            None => ("not caught".into(), "-"),
-        };
-        let name = mutant.name();
-        let description = mutant.description();
-        println!("{name:24} {seed:10} {max_seeds:>12}  {by:10} {description}");
-        if arguments.shrink
-            && let Some((_, run)) = &found.caught_by
-        {
-            shrink_and_print(run, experiment);
+        for mutant in trap.mutants.iter().filter(|it| it.name().to_lowercase().contains(&wanted)) {
+            let run = trap.hunt(*mutant, seeds);
+            all += 1;
+            caught += u64::from(run.is_some());
+
+            let (seed, by) = match &run {
+                Some(run) => (format!("seed {}", run.plan.seed), trap.invariant.as_str()),
+                None => ("not caught".into(), "-"),
+            };
+            let (name, description) = (mutant.name(), mutant.description());
+            println!("{name:24} {seed:10} {:>12}  {by:10} {description}", seeds.count);
+            if let Some(run) = run.filter(|_| arguments.shrink) {
+                shrink_and_print(&run, &trap.experiment);
+            }
         }
     }
 

@@ -5,20 +5,17 @@
 //!
 //! Times are in microseconds since the start of the run. A trace is a hash of a run's events.
 
-use super::{
-    REPRODUCIBLE_BUILD, ReplayArgs, ShrinkArgs, background, multi_seed, print_not_modelled, real,
-};
+use super::{REPRODUCIBLE_BUILD, ReplayArgs, ShrinkArgs, background, multi_seed, real};
 use crate::output_file::{Kind, OutputFile};
 use anyhow::{Context, Result, bail};
 use simulations::experiment::WorldKind;
-use simulations::in_process;
+use simulations::in_process::{self, NodeState};
 use simulations::invariants::CheckResult;
 use simulations::journal::JournalEntry;
 use simulations::plan::Plan;
 use simulations::report::{FORMAT_VERSION, RunReport, is_reproducible, name};
 use simulations::run::{Run, RunVerdict};
 use simulations::shrink;
-use simulations::world::{NodeState, VirtualWorld};
 use std::io::Write as _;
 use std::path::Path;
 use std::time::Instant;
@@ -26,7 +23,7 @@ use std::time::Instant;
 fn read(path: &Path) -> Result<RunReport> {
     let text = crate::paths::read_text(path).context("cannot read the file")?;
     let file: RunReport = serde_json::from_str(&text)
-        .with_context(|| format!("{} is not a run report", path.display()))?;
+        .with_context(|| format!("{} is not a run report of this version", path.display()))?;
     if file.format != FORMAT_VERSION {
         bail!(
             "{}: unsupported report format {}, expected {FORMAT_VERSION}",
@@ -49,20 +46,12 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
 
     let run = Run::execute(&file.plan, &file.experiment);
     let is_same = compare_traces(&file, &run);
-    print_not_modelled(file.plan.world);
 
     let broken = run.first_violation();
     let until = arguments.until.or(violation_time(&run));
     let until = until.unwrap_or(file.plan.end()).min(file.plan.end());
     // The run above went on to its end, so the nodes' states at `until` need a second run.
-    let states = match file.plan.world {
-        WorldKind::InProcess => in_process::states(&file.plan, until)?,
-        _ => {
-            let mut world = VirtualWorld::new(&file.plan);
-            world.run_until(until);
-            world.states()
-        }
-    };
+    let states = in_process::states(&file.plan, until)?;
 
     show(&run, until, arguments);
     show_states(&states);

@@ -140,6 +140,7 @@ impl World {
             bulk: Arc::new(NoopHandler),
             services: Arc::default(),
             profile: TimingProfile::LAN,
+            snapshot_every: crate::consensus::limits::ENTRIES_PER_SNAPSHOT,
             seeds: seeds.iter().map(|s| (*s).to_owned()).collect(),
             nonce: id * 1_000 + incarnation,
             clock: Arc::new(TokioClock::start()),

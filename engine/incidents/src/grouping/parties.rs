@@ -290,7 +290,7 @@ impl Candidate {
         if claim.role == role {
             self.evidence.insert((Reverse(severity), finding.id));
         }
-        self.events += finding.count;
+        self.events = self.events.saturating_add(finding.count);
 
         for name in claim.names {
             // Of two spellings, the one with capitals is that of the log, and sorts first.

@@ -165,8 +165,6 @@ struct ExperimentReport {
     seed: u64,
     /// Whether the invariants held.
     verdict: String,
-    /// The parts of a node that the run's world omits or replaces.
-    not_modelled: Option<Vec<String>>,
     /// The hash of all delivered events, which a replay must reproduce.
     trace_hash: String,
     /// The number of those events.

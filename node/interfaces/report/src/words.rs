@@ -12,7 +12,6 @@ pub fn shed_reason(key: &str) -> &str {
     match LossReason::from(key) {
         LossReason::QueueFull => "the queue was full",
         LossReason::Reserved => "capacity was reserved for higher priorities",
-        LossReason::Draining => "the node was shutting down",
         LossReason::Kernel => "dropped by the kernel",
         LossReason::Other(_) => key,
     }

@@ -526,7 +526,6 @@ fn plan_experiment(action: &str, form: &Form) -> ActionPlan {
             let name = form.get("experiment").ok_or("select an experiment")?;
             let body = json!({
                 "experiment": name,
-                "world": form.get("world"),
                 "first": count("first", "the first seed")?,
                 "seeds": count("seeds", "the number of seeds")?,
                 "minutes": count("minutes", "the time limit")?,

@@ -1,9 +1,8 @@
 //! The chaos page: start an experiment on a simulated cluster, follow it, and inspect violated
 //! invariants.
 //!
-//! A *run* simulates one experiment for a range of random *seeds*, in a *world* of either
-//! simplified or real node components. A seed is inconclusive if its report has *doubts*. A
-//! *replay* repeats one reported seed. A node does one run or replay at a time.
+//! A *run* simulates one experiment for a range of seeds, and a *replay* repeats one reported seed.
+//! A node does one run or replay at a time.
 
 use super::widgets::{bar, empty_state, icon, time_tag, with_code_spans};
 use super::{Console, PageContent, PageRequest};
@@ -16,9 +15,6 @@ use experiment_runner::{
 };
 use formatting::{number, plural, visible};
 use maud::{Html, html};
-
-/// The suggested number of seeds. Real nodes take seconds for each, so these fit the time limit.
-const DEFAULT_SEEDS: u64 = 5;
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let Some(runner) = api.experiments() else {
@@ -121,7 +117,6 @@ fn run_panel(
                 @if let Some(reason) = &run.abort_reason {
                     p.say.warn { (icon("warn", "warn")) span { (visible(reason)) } }
                 }
-                (not_modelled(progress))
                 @if run.running {
                     form.acts method="post" action="/do/stop-experiment" {
                         input type="hidden" name="run" value=(run.number);
@@ -137,17 +132,6 @@ fn run_panel(
                         }
                     }
                 }
-            }
-        }
-    }
-}
-
-fn not_modelled(progress: &RunProgress) -> Html {
-    html! {
-        @if !progress.not_modelled.is_empty() {
-            div.plan #not-modelled {
-                p { "This run did not use real nodes. The virtual world does not model:" }
-                ul { @for part in &progress.not_modelled { li { (visible(part)) } } }
             }
         }
     }
@@ -287,9 +271,6 @@ fn start_form(experiment: &ExperimentInfo, active: Option<RunActivity>, can_writ
         }
     };
     let max = u64::from(*MINUTES.end());
-    // The API's default is the experiment's own world, but people should start with real nodes.
-    let mut worlds = experiment.worlds.clone();
-    worlds.sort_by_key(|world| *world != World::InProcess);
     let threads = plural(ExperimentRunner::threads() as u64, "thread", "threads");
 
     // `data-whole` forces a full page load, which scrolls to the run at the top.
@@ -297,65 +278,18 @@ fn start_form(experiment: &ExperimentInfo, active: Option<RunActivity>, can_writ
         form.stack method="post" action="/do/experiment" data-whole {
             input type="hidden" name="experiment" value=(experiment.name);
             input type="hidden" name="back" value="/chaos";
-            div.seg role="radiogroup" aria-label="Simulation environment" {
-                @for (index, world) in worlds.iter().enumerate() {
-                    label {
-                        input type="radio" name="world" value=(world.name()) checked[index == 0];
-                        (world.name())
-                    }
-                }
-            }
             div.three.cols {
                 (field("first", "First seed", defaults.first, None))
-                (field("seeds", "Number of seeds", DEFAULT_SEEDS, Some(*SEEDS.end())))
+                (field("seeds", "Number of seeds", defaults.seeds, Some(*SEEDS.end())))
                 (field("minutes", "Time limit (minutes)", defaults.minutes.into(), Some(max)))
             }
             div.plan { ul {
                 li { "Uses " (threads) " on this node. Live detection gets the CPU first." }
-                li { b { "in-process" } " runs real nodes on a simulated network." }
-                @if worlds.contains(&World::Virtual) {
-                    li {
-                        b { "virtual" } " is much faster, but runs a simplified model that routes \
-                         events differently from real nodes."
-                    }
-                }
+                li { "Runs real nodes on a simulated network." }
             } }
             div.acts { button.btn.main disabled[!can_write || active.is_some()] { "Start" } }
             @if active.is_some() { p.soft { "Another run is in progress." } }
             @if !can_write { p.soft { "This requires the chaos operator role." } }
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn start_form_preselects_real_nodes() {
-        let worlds = vec![World::Virtual, World::InProcess];
-        let experiment = ExperimentInfo { name: "a".into(), description: String::new(), worlds };
-
-        let form = start_form(&experiment, None, true).into_string();
-
-        assert!(form.contains(r#"value="in-process" checked"#), "{form}");
-        assert!(form.contains(r#"value="virtual">"#), "{form}");
-    }
-
-    #[test]
-    fn run_panel_lists_what_the_world_does_not_model() {
-        let run = ExperimentRun {
-            number: 1,
-            request: ExperimentRequest::with_defaults("a"),
-            by: "ann".into(),
-            started_at: String::new(),
-            running: false,
-            abort_reason: None,
-            progress: RunProgress { not_modelled: vec!["TLS".into()], ..RunProgress::default() },
-        };
-
-        let panel = run_panel(Some(&run), None, true, Timestamp::from_micros(0)).into_string();
-
-        assert!(panel.contains("does not model:</p><ul><li>TLS</li>"), "{panel}");
     }
 }

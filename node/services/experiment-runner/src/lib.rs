@@ -10,7 +10,7 @@ use serde_json::json;
 use std::ops::RangeInclusive;
 use utoipa::ToSchema;
 
-/// The permitted seeds per run. The maximum takes about an hour on one thread in the virtual world.
+/// The permitted seeds per run. The time limit usually ends a large batch first.
 pub const SEEDS: RangeInclusive<u64> = 1..=10_000;
 
 /// The permitted time limits in minutes. Longer runs belong on a dedicated machine, using the CLI.
@@ -30,9 +30,9 @@ pub const THREAD_DIVISOR: usize = 4;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum World {
-    /// Abstract models of nodes, in virtual time.
+    /// A model of the nodes. Only runs that an earlier release has stored have it.
     Virtual,
-    /// Real node components, on simulated links and disks.
+    /// Whole nodes, on simulated links and disks.
     InProcess,
 }
 
@@ -54,8 +54,14 @@ pub struct ExperimentInfo {
     /// A description of the experiment.
     #[serde(rename = "about")]
     pub description: String,
-    /// The simulation environments that the experiment supports. The first is the default.
+    /// The simulation environments that the experiment supports.
     pub worlds: Vec<World>,
+}
+
+impl ExperimentInfo {
+    pub fn new(name: String, description: String) -> Self {
+        Self { name, description, worlds: vec![World::InProcess] }
+    }
 }
 
 /// A request to run an experiment.
@@ -65,7 +71,7 @@ pub struct ExperimentRequest {
     /// The name of the experiment.
     #[schema(example = "leader-loss")]
     pub experiment: String,
-    /// The simulation environment. Defaults to the first of the experiment's `worlds`.
+    /// The simulation environment. Defaults to `in-process`.
     pub world: Option<World>,
     /// The first random seed. Each seed produces one reproducible simulation.
     #[serde(default = "ExperimentRequest::default_first")]
@@ -73,7 +79,7 @@ pub struct ExperimentRequest {
     pub first: u64,
     /// The number of consecutive seeds to simulate.
     #[serde(default = "ExperimentRequest::default_seeds")]
-    #[schema(minimum = 1, maximum = 10_000, default = 100)]
+    #[schema(minimum = 1, maximum = 10_000, default = 5)]
     pub seeds: u64,
     /// The time limit in minutes.
     #[serde(default = "ExperimentRequest::default_minutes")]
@@ -86,8 +92,9 @@ impl ExperimentRequest {
         1
     }
 
+    /// A seed takes up to a minute, so these fit the default time limit.
     const fn default_seeds() -> u64 {
-        100
+        5
     }
 
     const fn default_minutes() -> u16 {
@@ -104,18 +111,15 @@ impl ExperimentRequest {
         }
     }
 
-    /// Validates the request. Returns the world and the seed range in CLI syntax.
-    pub fn validate(&self, available: &[ExperimentInfo]) -> Result<(World, String), Error> {
+    /// Validates the request, and returns its seed range in CLI syntax.
+    pub fn validate(&self, available: &[ExperimentInfo]) -> Result<String, Error> {
         let invalid = |message: String| Err(Error::Invalid(message));
-        let Some(experiment) = available.iter().find(|info| info.name == self.experiment) else {
+        if !available.iter().any(|info| info.name == self.experiment) {
             return invalid(format!("experiment {:?} not found", self.experiment));
-        };
-
-        let world = self.world.or(experiment.worlds.first().copied());
-        let Some(world) = world.filter(|world| experiment.worlds.contains(world)) else {
-            let names: Vec<_> = experiment.worlds.iter().map(|world| world.name()).collect();
-            return invalid(format!("`world` must be {} for this experiment", names.join(" or ")));
-        };
+        }
+        if self.world.is_some_and(|world| world != World::InProcess) {
+            return invalid("`world` must be in-process".into());
+        }
 
         if !SEEDS.contains(&self.seeds) {
             return invalid(format!("`seeds` must be {} to {}", SEEDS.start(), SEEDS.end()));
@@ -125,7 +129,7 @@ impl ExperimentRequest {
         }
 
         match self.first.checked_add(self.seeds - 1) {
-            Some(last) if self.first > 0 => Ok((world, format!("{}..{last}", self.first))),
+            Some(last) if self.first > 0 => Ok(format!("{}..{last}", self.first)),
             _ => invalid("`first` must be at least 1, and the last seed below 2^64".into()),
         }
     }
@@ -186,9 +190,6 @@ pub struct RunProgress {
     /// The overall verdict, once the run has finished.
     #[schema(value_type = Option<String>)]
     pub verdict: Option<ExperimentVerdict>,
-    /// The parts of a node that the run's world omits or replaces, once the run has finished.
-    #[serde(default)]
-    pub not_modelled: Vec<String>,
     /// Reports for the failed seeds, the first passing seed and the first inconclusive one.
     #[serde(default)]
     pub reports: Vec<SeedReport>,
@@ -251,33 +252,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn progress_keeps_the_limits_of_the_world() {
-        let line = r#"{"passed":1,"failed":0,"inconclusive":0,"not_modelled":["TLS"]}"#;
-        assert_eq!(RunProgress::parse(line).unwrap().not_modelled, ["TLS"]);
+    fn stored_run_of_the_virtual_world_opens() {
+        let stored = json!({
+            "number": 1, "by": "ann", "began": "2027-01-09T10:00:00Z", "running": false,
+            "asked": { "experiment": "leader-loss", "world": "virtual", "seeds": 100 },
+            "far": { "passed": 100, "failed": 0, "inconclusive": 0, "not_modelled": ["TLS"] },
+        });
+
+        let run: ExperimentRun = serde_json::from_value(stored).unwrap();
+
+        assert_eq!((run.request.world, run.progress.passed), (Some(World::Virtual), 100));
     }
 
     #[test]
     fn invalid_request_error_names_the_limit() {
-        let available = |name: &str, worlds| ExperimentInfo {
-            name: name.into(),
-            description: String::new(),
-            worlds,
-        };
-        let all = [
-            available("a", vec![World::Virtual, World::InProcess]),
-            available("b", vec![World::InProcess]),
-        ];
+        let all = [ExperimentInfo::new("a".into(), String::new())];
         let defaults = ExperimentRequest::with_defaults("a");
-        assert_eq!(defaults.validate(&all).unwrap(), (World::Virtual, "1..100".into()));
+        assert_eq!(defaults.validate(&all).unwrap(), "1..5");
         for (invalid, expected) in [
             (ExperimentRequest::with_defaults("c"), "not found"),
-            (
-                ExperimentRequest {
-                    world: Some(World::Virtual),
-                    ..ExperimentRequest::with_defaults("b")
-                },
-                "in-process",
-            ),
+            (ExperimentRequest { world: Some(World::Virtual), ..defaults.clone() }, "in-process"),
             (ExperimentRequest { seeds: 0, ..defaults.clone() }, "1 to 10000"),
             (ExperimentRequest { seeds: 10_001, ..defaults.clone() }, "1 to 10000"),
             (ExperimentRequest { minutes: 61, ..defaults.clone() }, "1 to 60"),

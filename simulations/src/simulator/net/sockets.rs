@@ -3,9 +3,12 @@
 //! A connection is two pipes, one per direction. The opposite of pipe `id` is `id ^ 1`.
 
 use super::{ConnectState, Pipe, Port, Segment, SimNetwork, WINDOW, wake};
+use platform::simulation::SimulatedDatagrams;
 use std::collections::VecDeque;
+use std::net::Ipv4Addr;
 use std::task::Waker;
 use tokio::io::ReadBuf;
+use tokio::sync::mpsc;
 
 /// The first port that is assigned to a listener that asks for any.
 const FIRST_EPHEMERAL_PORT: u16 = 40_000;
@@ -37,6 +40,23 @@ impl SimNetwork {
         for incoming in std::mem::take(&mut port.backlog) {
             self.close(incoming ^ 1);
         }
+    }
+
+    /// Binds a UDP port, unless it is in use.
+    pub fn bind_datagrams(&mut self, port: u16) -> Option<SimulatedDatagrams> {
+        if self.datagram_ports.get(&port).is_some_and(|bound| !bound.is_closed()) {
+            return None;
+        }
+        let (sender, receiver) = mpsc::unbounded_channel();
+        self.datagram_ports.insert(port, sender);
+        Some(receiver)
+    }
+
+    /// Delivers a datagram at once, as from a program on the port's own host. Returns whether the
+    /// port is bound.
+    pub fn send_datagram(&self, port: u16, datagram: Vec<u8>) -> bool {
+        let sender = (Ipv4Addr::LOCALHOST, FIRST_EPHEMERAL_PORT).into();
+        self.datagram_ports.get(&port).is_some_and(|bound| bound.send((datagram, sender)).is_ok())
     }
 
     pub fn power_on(&mut self, host: usize) {

@@ -6,7 +6,7 @@
 
 use crate::{
     Error, ExperimentInfo, ExperimentRequest, ExperimentRun, ExperimentVerdict, MAX_RETAINED_BYTES,
-    MAX_RETAINED_RUNS, RunProgress, THREAD_DIVISOR,
+    MAX_RETAINED_RUNS, RunProgress, THREAD_DIVISOR, World,
 };
 use actors::ports::Clock as _;
 use domain::lock;
@@ -136,13 +136,13 @@ impl ExperimentRunner {
         request: ExperimentRequest,
         by: &str,
     ) -> Result<ExperimentRun, Error> {
-        let (world, seeds) = request.validate(&self.catalog)?;
+        let seeds = request.validate(&self.catalog)?;
         let time_limit = Duration::from_secs(60 * u64::from(request.minutes));
 
         let (number, stop) = self.reserve(None)?;
         let run = ExperimentRun {
             number,
-            request: ExperimentRequest { world: Some(world), ..request },
+            request: ExperimentRequest { world: Some(World::InProcess), ..request },
             by: by.to_owned(),
             started_at: time(SystemClock::start().wall()),
             running: true,
@@ -153,7 +153,7 @@ impl ExperimentRunner {
         let threads = Self::threads().to_string();
         let out = self.run_dir(number);
         let child = self.save(&run).map_err(host_error).and_then(|()| {
-            let args = ["run", &run.request.experiment, "--world", world.name(), "--seeds", &seeds];
+            let args = ["run", &run.request.experiment, "--seeds", &seeds];
             spawn(&[&args[..], &["--threads", &threads, "--out"]].concat(), &out)
         });
         let child = child.inspect_err(|_| {
@@ -392,14 +392,9 @@ async fn read_stderr(error: Option<ChildStderr>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::World;
 
     fn open(data: &Path) -> ExperimentRunner {
-        let (name, worlds) = ("a".to_owned(), vec![World::Virtual]);
-        ExperimentRunner::open(
-            data,
-            vec![ExperimentInfo { name, description: String::new(), worlds }],
-        )
+        ExperimentRunner::open(data, vec![ExperimentInfo::new("a".into(), String::new())])
     }
 
     fn run(number: u32, running: bool) -> ExperimentRun {

@@ -6,6 +6,7 @@ use crate::adapters::udp::DatagramSocket;
 use crate::gateway::QueuedRecords;
 use crate::senders::parse_network;
 use datapath::receiver::accounting::RejectReason;
+use domain::mutants::{Mutant, is_live};
 use ipnet::IpNet;
 use std::collections::BTreeMap;
 use std::io;
@@ -120,7 +121,8 @@ impl Listener {
     fn enqueue(&self, zone: ZoneIndex, records: Vec<u8>) -> u64 {
         let count = memchr::memchr_iter(b'\n', &records).count() as u64;
         let chunk = QueuedRecords { records, _guard: self.gateway.queue_guard() };
-        if count > 0 && self.queue.try_send((zone, chunk)).is_err() { count } else { 0 }
+        let is_shed = count > 0 && self.queue.try_send((zone, chunk)).is_err();
+        if is_shed && !is_live(Mutant::SheddingNotCounted) { count } else { 0 }
     }
 }
 

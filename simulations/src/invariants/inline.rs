@@ -1,8 +1,22 @@
-//! The invariants that the scenarios of the in-process world check as they go, because they depend
-//! on responses and files that would not fit into a journal.
+//! The invariants that the in-process world checks during the run, because they depend on responses
+//! and files that would not fit into a journal.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;
+
+pub(super) const NO_RESURRECTION: Invariant = Invariant {
+    id: "C6",
+    description: "no finding is garbage-collected before peers have it, and none is resurrected",
+    bound: None,
+    check: |case| inline_checks(case, "C6"),
+};
+
+pub(super) const SHEDDING_COUNTED: Invariant = Invariant {
+    id: "M2",
+    description: "every datagram that reaches a node is counted as analyzed or as shed",
+    bound: None,
+    check: |case| inline_checks(case, "M2"),
+};
 
 pub(super) const DETACHED_RESPONSE: Invariant = Invariant {
     id: "P4",
@@ -74,7 +88,7 @@ pub(super) const EDGE_DELIVERY: Invariant = Invariant {
     check: |case| inline_checks(case, "G1"),
 };
 
-/// Collects the passes and violations that scenarios have recorded for the invariant `id`.
+/// Collects the passes and violations that were recorded for the invariant `id`.
 fn inline_checks(case: &CheckContext<'_>, id: &str) -> CheckResult {
     case.check_entries(|entry| match &entry.event {
         JournalEvent::Checked(invariant) if *invariant == id => Some(Ok(())),
