@@ -35,9 +35,8 @@ impl BackendArgs {
     }
 }
 
-/// Calls `edit` with a state directory that contains the documents under `prefixes`. A document is
-/// a file that a cluster replicates, named by its path in that directory. `edit` receives `None`
-/// for the default local state.
+/// Calls `edit` with a state directory that contains the documents under `prefixes`. `edit`
+/// receives `None` for the default local state.
 pub fn with_documents<T>(
     backend: &Backend,
     prefixes: &[&str],

@@ -5,9 +5,8 @@
 //! connections; [`crate::member`] carries out its decisions.
 //!
 //! Each node judges its peers by their heartbeats, and lists those that it considers dead in its
-//! own. A node or region (a *subject*) has *failed* once a majority of the voters lists it. *Flap
-//! damping* keeps a peer that fails repeatedly dead for longer. The *grantor* is the leader's
-//! record of leases, which keeps two owners from acting at once.
+//! own. A node or region (a *subject*) has *failed* once a majority of the voters lists it. The
+//! *grantor* is the leader's record of leases, which keeps two owners from acting at once.
 
 mod checkpoints;
 mod clock;

@@ -4,9 +4,6 @@
 //! Writes need no consensus. Records are CRDTs ([`coordination::findings`]), so a partitioned node
 //! keeps accepting writes, and they spread when the link heals. Closed records are removed after a
 //! retention period, once all nodes have them ([`coordination::findings::gc`]).
-//!
-//! That removal uses a *floor*: the agreed time before which closed findings are dropped. A *stamp*
-//! is the hybrid logical time that orders triage changes across nodes.
 
 mod clock;
 mod disk;

@@ -1,7 +1,4 @@
 //! Runs an experiment with many seeds in parallel.
-//!
-//! Each seed expands the experiment into a plan for one run, and the runs together are a
-//! *campaign*.
 
 use crate::experiment::{Experiment, Limit, SOMETIMES, SeedRange, WorldKind};
 use crate::invariants::CheckResult;

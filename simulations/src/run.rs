@@ -1,6 +1,4 @@
 //! Runs one plan and evaluates the result.
-//!
-//! A *steady-state probe* is a limit on a metric that shows that the cluster was healthy.
 
 mod measures;
 mod service_levels;

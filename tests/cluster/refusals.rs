@@ -13,9 +13,7 @@ use cluster::transport::{Caller, Credentials, Lane, Transport};
 use coordination::control_log::access::TokenKind;
 use coordination::control_log::audit::AuditEntry;
 use coordination::control_log::tenants::guest_name;
-use coordination::control_log::{
-    ApprovalId, ApprovalState, Client, Command, CommandReply, CommandRequest, Rejection,
-};
+use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
 use coordination::features::FeatureLevel;
 use coordination::roles::Role;
 use datapath::protocol::message::{self, DataRequest, DataResponse};
@@ -221,22 +219,7 @@ fn check_tenants(cluster: &Cluster, admin: &Peer) {
 
 /// Checks that the name in the certificate replaces the one that a command claims.
 fn check_claimed_names(cluster: &Cluster, admin: &Peer) {
-    let id = ApprovalId(1);
     let now = host::clock::wall();
-    let request = Command::RequestApproval {
-        id,
-        subject: "isolate ws1".into(),
-        requester: "somebody".into(),
-        quorum: 1,
-        expires: now.plus_secs(3600.0),
-        now,
-    };
-    admin.propose(request).unwrap();
-    let approve = Command::DecideApproval { id, person: "another".into(), approve: true, now };
-    assert_eq!(admin.propose(approve.clone()), Ok(CommandReply::Rejected(Rejection::OwnRequest)));
-    let responder = Peer::operator(cluster, "cy", "--role responder");
-    assert_eq!(responder.propose(approve), Ok(CommandReply::Approval(ApprovalState::Granted)));
-
     let entry =
         AuditEntry { at: now, actor: "somebody".into(), action: "note".into(), detail: "".into() };
     let append = Command::AppendAuditEntry(Box::new(entry)).in_tenant("acme");

@@ -1,6 +1,5 @@
 //! Child specifications: a name, a restart rule and a factory.
 //!
-//! A supervisor calls the factory for every start of the child, each of which is an *incarnation*.
 //! A *permanent* child is restarted after any exit.
 
 use super::{ActorContext, Supervisor, SupervisorArgs};

@@ -137,7 +137,7 @@ mod tests {
         sequence: u64,
         bytes: usize,
     ) -> (Proposal, oneshot::Receiver<Result<CommandReply, Error>>) {
-        let command = Command::DropKey { key: "k".into() };
+        let command = Command::AdmitNode { node: 1 };
         let request = CommandRequest { client: Client::default(), sequence, command };
         let (reply_tx, reply_rx) = oneshot::channel();
         (Proposal { request, bytes, reply_tx }, reply_rx)

@@ -1,7 +1,6 @@
 //! The age of replicated checkpoints, which bounds the entity state lost when an owner fails.
 //!
-//! A *checkpoint* is a copy of a workload's detection state. Its owner sends it to the nodes that
-//! may take over, which hold it as a *replica*.
+//! Its owner sends it to the nodes that may take over, which hold it as a *replica*.
 
 use super::Ownership;
 use domain::lock;

@@ -98,7 +98,6 @@ impl Ownership {
     }
 
     fn can_act(&self, entry: &LeaseEntry, now: Duration) -> bool {
-        // A mutant is a deliberate bug for testing the simulations, and is off in production.
         entry.lease.can_act(now) || (is_live(Mutant::DetachedNodeResponds) && self.is_detached())
     }
 

@@ -2,9 +2,7 @@
 //! They are recomputed from the control log and the heartbeats, so no state has to survive a leader
 //! change.
 //!
-//! The *layout* is the set of workloads with their home and failover regions. *Shared* workloads
-//! are those that belong to no site. *Demand* is a workload's load, in the unit of the nodes'
-//! capacity.
+//! The *layout* is the set of workloads with their home and failover regions.
 
 use super::limits::{BALANCE_INTERVAL, FAILBACK_DELAY, QUIET_PERIOD};
 use super::status::MovePreview;

@@ -1,6 +1,4 @@
 //! One node's placement status, for operators.
-//!
-//! *Phi* is the failure detector's suspicion of a peer, which rises with its silence.
 
 use super::{CheckpointAges, Coordinator, Ownership};
 use coordination::balancer::BalanceScore;

@@ -49,8 +49,6 @@ pub(super) fn required(request: &ControlRequest) -> Permission {
 /// Overrides any name that a command claims with that of the authenticated operator.
 pub(super) fn attribute(command: &mut Command, name: &str) {
     match command {
-        Command::RequestApproval { requester, .. } => *requester = name.into(),
-        Command::DecideApproval { person: user, .. } => *user = name.into(),
         Command::AddException(exception) => exception.by = name.into(),
         Command::AddToken { pass, .. }
         | Command::AddScopedToken { pass, .. }

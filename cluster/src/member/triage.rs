@@ -1,7 +1,5 @@
 //! Conditional triage. Triage state is a CRDT that any node may write, so two nodes cannot see each
 //! other's concurrent changes. Conditional changes therefore all go through the leader.
-//!
-//! *Triage* is what analysts set on a finding, such as its status and classification.
 
 use super::handlers::HandlerError;
 use super::{COMMIT_TIMEOUT, Inner};

@@ -130,7 +130,6 @@ impl Credentials {
         let versions = &[&rustls::version::TLS13];
         let mut verifier =
             WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), Arc::clone(&provider));
-        // A mutant is a deliberate bug for testing the simulations, and is off in production.
         if is_live(Mutant::NoCertificateAccepted) {
             verifier = verifier.allow_unauthenticated();
         }

@@ -116,7 +116,6 @@ fn differing_positions(mine: &[u64], theirs: &[u64]) -> impl Iterator<Item = u8>
 /// Returns the bucket digests of the partitions that differ.
 fn diff_partitions(state: &FindingReplica, theirs: &[u64]) -> SyncOutcome {
     let digests = state.digests();
-    // A mutant is a deliberate bug for testing the simulations. This one skips a partition.
     let differing: Vec<(u8, Vec<u64>)> = differing_positions(digests.partitions(), theirs)
         .filter(|partition| *partition != 7 || !is_live(Mutant::PartitionNotCompared))
         .map(|partition| (partition, digests.buckets(partition).to_vec()))

@@ -12,8 +12,6 @@
 //! Moves are chosen by steepest ascent: apply the best move, then search again. A move costs an
 //! ownership handover, so each must have a minimum gain, a round has few of them, and a workload
 //! that just moved has a cooldown. Workloads without a healthy owner are left to failover.
-//!
-//! *Demand* is a workload's load, and a node's *fill* is its load as a share of its capacity.
 
 mod score;
 

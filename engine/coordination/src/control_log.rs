@@ -6,7 +6,6 @@
 //! serves all workload assignments and bundle activations, so no epoch is issued twice.
 
 pub mod access;
-mod approvals;
 pub mod audit;
 mod barred;
 mod bundles;
@@ -32,7 +31,6 @@ pub mod tenants;
 mod workloads;
 
 pub use access::AccessControl;
-pub use approvals::{Approval, ApprovalId, ApprovalState, Approvals};
 pub use audit::AuditLog;
 pub use barred::{BarredNames, Revocations};
 pub use bundles::{BundleRecord, BundleStage, Bundles, StageChange};
@@ -61,6 +59,7 @@ pub use workloads::{Workload, Workloads};
 use crate::roles::Role;
 use access::{AuthenticatedCaller, TokenId, TokenKind};
 use clients::ReplyCache;
+use domain::codec::Retired;
 use domain::{Text, Timestamp};
 use erasure::Erasures;
 use features::{Feature, FeatureLevel};
@@ -68,7 +67,6 @@ use reply::{ApplyResult, in_use};
 use second_factors::SecondFactors;
 use serde::{Deserialize, Serialize};
 use sites::NewSite;
-use std::collections::BTreeSet;
 
 /// The replicated state as of one log index.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,39 +80,33 @@ pub struct ControlLog {
     bundles: Bundles,
     playbooks: Playbooks,
     settings: ClusterSettings,
-    approvals: Approvals,
+    /// Always empty. Every snapshot format has a list in this place.
+    retired: Vec<Retired>,
     clients: ReplyCache,
     barred: BarredNames,
     exceptions: Exceptions,
     access: AccessControl,
     audit: AuditLog,
     documents: Documents,
-    /// The regions to which users and tokens are restricted. It is appended to the snapshot only if
-    /// it is not empty; see `encode_own`.
+    // Later snapshot formats append the fields from here on; see `snapshot.rs`.
+    /// The regions to which users and tokens are restricted.
     #[serde(skip)]
     reach: RegionScopes,
-    /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     runs: Runs,
     /// None until the first leader has asked all members for theirs.
     #[serde(skip)]
     level: Option<FeatureLevel>,
-    /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     sites: Sites,
-    /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     privacy: Privacy,
-    /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     revocations: Revocations,
-    /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     preferences: Preferences,
-    /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     second_factors: SecondFactors,
-    /// Appended to the snapshot in frames of their own.
     #[serde(skip)]
     tenants: Tenants,
 }
@@ -157,7 +149,7 @@ impl ControlLog {
     }
 
     /// Returns the workloads that belong to no site. They divide effects, such as responses and
-    /// notifications, among the nodes, and also the events until the cluster supports sites.
+    /// notifications, among the nodes.
     pub fn shared_workloads(&self) -> impl Iterator<Item = (&u32, &Workload)> + Clone {
         self.workloads.all().iter().filter(|(number, _)| !self.sites.all().contains_key(number))
     }
@@ -172,10 +164,6 @@ impl ControlLog {
 
     pub const fn settings(&self) -> &ClusterSettings {
         &self.settings
-    }
-
-    pub const fn approvals(&self) -> &Approvals {
-        &self.approvals
     }
 
     pub const fn barred(&self) -> &BarredNames {
@@ -275,7 +263,6 @@ impl ControlLog {
     fn execute(&mut self, index: u64, command: &Command) -> ApplyResult {
         match command {
             Command::AddRegion { .. }
-            | Command::RemoveRegion { .. }
             | Command::JoinNode { .. }
             | Command::AdmitNode { .. }
             | Command::RemoveNode { .. }
@@ -300,10 +287,6 @@ impl ControlLog {
             Command::RaiseGcFloor { expected, floor } => {
                 self.settings.raise_floor(*expected, floor)
             }
-            Command::WrapKey { key, node, wrapped } => {
-                self.settings.wrap_key(key, *node, wrapped, &self.nodes)
-            }
-            Command::DropKey { key } => self.settings.drop_key(key),
             Command::AddException(exception) => self.exceptions.add(index, exception),
             Command::RemoveException(id) => self.exceptions.remove(index, *id),
             Command::PutUser { .. }
@@ -331,9 +314,6 @@ impl ControlLog {
             Command::InTenant { tenant, command } => self.execute_in(tenant, index, command),
             Command::ChangePrivacy(change) => self.change_privacy(change),
             Command::RaiseFeatureLevel(level) => Ok(self.raise_level(*level)),
-            Command::RequestApproval { .. }
-            | Command::DecideApproval { .. }
-            | Command::ExpireApproval { .. } => self.on_approval(index, command),
             Command::RegisterBundle { .. }
             | Command::ShadowBundle { .. }
             | Command::MarkBundleReady { .. }
@@ -341,6 +321,12 @@ impl ControlLog {
             | Command::ActivateBundle { .. }
             | Command::RollbackBundle { .. }
             | Command::RetireBundle { .. } => self.on_bundle(index, command),
+            Command::Retired1(never)
+            | Command::Retired2(never)
+            | Command::Retired3(never)
+            | Command::Retired4(never)
+            | Command::Retired5(never)
+            | Command::Retired6(never) => match *never {},
         }
     }
 
@@ -385,7 +371,6 @@ impl ControlLog {
     fn on_membership(&mut self, command: &Command) -> ApplyResult {
         match command {
             Command::AddRegion { region } => self.nodes.add_region(region),
-            Command::RemoveRegion { region } => self.remove_region(region),
             Command::JoinNode { name, .. } if self.barred.nodes().contains(name) => {
                 Err(Rejection::Barred(name.clone()))
             }
@@ -589,39 +574,7 @@ impl ControlLog {
         }
     }
 
-    fn on_approval(&mut self, index: u64, command: &Command) -> ApplyResult {
-        match command {
-            Command::RequestApproval { id, subject, requester, quorum, expires, now } => {
-                let new = Approval {
-                    subject: subject.clone(),
-                    requester: requester.clone(),
-                    quorum: *quorum,
-                    expires: *expires,
-                    approvers: BTreeSet::new(),
-                    state: ApprovalState::Open { missing: *quorum },
-                    request_index: index,
-                };
-                self.approvals.request(*id, new, *now)
-            }
-            Command::DecideApproval { id, person, approve, now } => {
-                self.approvals.decide(*id, person, *approve, *now)
-            }
-            Command::ExpireApproval { id, now } => self.approvals.expire(*id, *now),
-            _ => Ok(CommandReply::Unchanged),
-        }
-    }
-
-    fn remove_region(&mut self, region: &Text) -> ApplyResult {
-        if let Some(workload) = self.workloads.placed_in(region) {
-            return Err(in_use(ObjectKind::Region, region, ObjectKind::Workload, workload));
-        }
-        if let Some(version) = self.bundles.canary_in(region) {
-            return Err(in_use(ObjectKind::Region, region, ObjectKind::Bundle, version));
-        }
-        self.nodes.remove_region(region)
-    }
-
-    /// Removes a node that owns no workloads, with its bundle test results and its wrapped keys.
+    /// Removes a node that owns no workloads, with its bundle test results.
     fn leave(&mut self, node: u64) -> ApplyResult {
         if let Some(workload) = self.workloads.owned_by(node) {
             return Err(in_use(ObjectKind::Node, node, ObjectKind::Workload, workload));
@@ -629,7 +582,6 @@ impl ControlLog {
 
         let reply = self.nodes.leave(node)?;
         self.bundles.node_left(node);
-        self.settings.node_left(node);
         Ok(reply)
     }
 }

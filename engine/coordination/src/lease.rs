@@ -105,7 +105,6 @@ impl Lease {
 
     /// Returns a renewal to send, or `None` after release. `now` must be read before sending.
     pub fn renew(&mut self, now: Duration) -> Option<LeaseRenewal> {
-        // A mutant is a deliberate bug for testing the simulations, and is off in production.
         let is_first = self.sent.is_empty() && self.held_from.is_none();
         if self.released || (is_live(Mutant::RenewalsEnd) && !is_first) {
             return None;

@@ -365,7 +365,7 @@ pub fn inputs_hash(block: &Block, row: usize) -> u64 {
 
 /// Hashes column by column, so that the CPU overlaps the chains of different rows.
 fn inputs_hashes(block: &Block, rows: Range<usize>) -> Vec<u64> {
-    // A token is a small number for the kind of event. A history holds the entity's earlier tokens.
+    // A history holds the entity's earlier tokens.
     let tokens = block.token[rows.clone()].iter();
     let mut hashes: Vec<u64> = tokens.map(|token| mix64(u64::from(*token))).collect();
 

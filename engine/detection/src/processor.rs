@@ -5,8 +5,7 @@
 //! message, a *batch index* the original batch, and a `position` the rows of one shard.
 //!
 //! Each shard sends its *part* of a batch, and the batch is *finalized* once all parts and all
-//! earlier batches are in. The *digest* lists unusual events of devices that the models were not
-//! trained on.
+//! earlier batches are in.
 
 mod alerts;
 mod causes;

@@ -75,7 +75,7 @@ impl Erasures {
 
         filing.host_name.take_if(|(time, name)| self.covers([&*name], *time));
         filing.victim.take_if(|(_, host)| self.covers([host.to_string()], UNDATED));
-        // A signal is a model score too weak for a finding. It is treated as one without targets.
+        // It is treated as one without targets.
         filing
             .signal
             .take_if(|signal| self.covers_finding(&signal.entity, [].into_iter(), signal.time));

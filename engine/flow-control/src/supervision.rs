@@ -135,7 +135,6 @@ impl Child {
     }
 
     fn should_restart(&self, reason: &ExitReason) -> bool {
-        // A deliberate bug for testing the simulations, which is otherwise off.
         if is_live(Mutant::SecondCrashForgotten) && self.exits == 2 {
             return false;
         }

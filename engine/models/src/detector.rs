@@ -3,8 +3,6 @@
 //! A [`Model`] is immutable, shared and stored in an artifact. A [`Scorer`] runs a model on one
 //! shard and owns any per-entity state. To add a detector, implement both in `detectors/<name>.rs`
 //! and add an entry to [`CATALOGUE`](crate::detectors::CATALOGUE).
-//!
-//! An *artifact* is a model's stored form.
 
 use crate::block::Block;
 use crate::observed::ObservedRow;

@@ -1,7 +1,6 @@
 //! Decoder state that persists across the requests of one sender.
 //!
-//! A *sender* is a log shipper that pushes lines to a node. It sends a file's header only once, and
-//! the rows in later requests cannot be parsed without it.
+//! It sends a file's header only once, and the rows in later requests cannot be parsed without it.
 
 use crate::formats::Headers;
 use crate::formats::zeek_tsv::Layouts;

@@ -43,7 +43,6 @@ impl Usage {
             Urgency::Critical => 0,
         };
         let reserved = self.limit / 4 * quarters;
-        // A deliberate bug, enabled only to prove that the simulations detect it.
         reserved > 0 && self.used >= self.limit - reserved && !is_live(Mutant::RunsNotReserved)
     }
 }

@@ -1,8 +1,7 @@
 //! The single write path, which applies all changes of a batch in one transaction.
 //!
-//! A *checkpoint* is the saved state from which a source or actor resumes. After a crash, a batch
-//! may be *replayed* (read and committed again), and must not count twice. A *segment* here is one
-//! file of a source.
+//! After a crash, a batch may be *replayed* (read and committed again), and must not count twice. A
+//! *segment* here is one file of a source.
 
 use crate::limits::{MAX_FINDINGS, MAX_HIT_LISTS, MAX_MATCHES};
 use crate::tables::{

@@ -1,8 +1,6 @@
 //! Applies erasures to commits and to the stored records.
 //!
 //! An erasure *covers* the records that it applies to. A legal hold takes precedence.
-//!
-//! A *profile* is what detection has learned about an entity.
 
 use crate::tables::{entities, examples, filings, findings, labels, matches};
 use crate::{Commit, EntityState, EntityStateId, Result, StoreView, commit};

@@ -238,7 +238,6 @@ impl Journal {
 
         let at = self.area_offset(self.generation) + self.offset;
         self.backend.write(at, &self.buffer).map_err(disk_error)?;
-        // Mutants are deliberate bugs for testing the simulations, and are off in production.
         if !is_live(Mutant::JournalNotSynced) {
             let synced = self.backend.sync_data().map_err(disk_error);
             if !is_live(Mutant::FailedSyncForgotten) {

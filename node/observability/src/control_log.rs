@@ -1,8 +1,5 @@
 //! Warnings and metrics for the limits of the control log that block new work when reached, and
 //! for the API keys that expire soon.
-//!
-//! A playbook run is *in effect* while its actions, such as a block, have neither expired nor been
-//! undone.
 
 use super::Metrics;
 use crate::gauge;

@@ -146,8 +146,7 @@ impl ShardDispatcher {
 
     /// Like [`Self::dispatch`], with the identity site's values for the logons at these offsets.
     ///
-    /// The identity site is the one that counts logons across all sites. Its values are applied to
-    /// the windows that were computed locally.
+    /// Its values are applied to the windows that were computed locally.
     pub async fn dispatch_with(
         &mut self,
         mut batch: EventBatch,

@@ -1,7 +1,6 @@
 //! Explains a finding's stored verdicts, using the models that produced them.
 //!
-//! An example's `replay` lets it be scored again. Its dossier includes a *counterfactual*: a change
-//! of the inputs with which the event would not have been flagged.
+//! An example's `replay` lets it be scored again.
 
 use crate::recorder::find_bundle;
 use actors::ports;

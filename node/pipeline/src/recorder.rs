@@ -6,8 +6,7 @@
 //! cluster nodes. Only the ledger differs: here it covers input files, and on a node the source
 //! ranges that the node analyzes.
 //!
-//! The ledger holds the counts of each range and a hash of its verdicts. A receipt is the result of
-//! one batch.
+//! The ledger holds the counts of each range and a hash of its verdicts.
 //!
 //! A *detection record* is not a log record: it holds the pipeline's results since the previous
 //! one.

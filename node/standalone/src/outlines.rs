@@ -1,6 +1,4 @@
 //! Collects the steps of each finding, from which the reports tell and draw attacks.
-//!
-//! An *outline* summarizes the matches of one finding.
 
 use actors::detection::observer::VerdictObserver;
 use detection::aggregation::MAX_OPEN_FINDINGS;

@@ -1,7 +1,4 @@
 //! Measures how long after healing the nodes take to merge each other's findings.
-//!
-//! At healing, `start_convergence` notes all findings, and `poll_convergence` is called
-//! periodically until every running node has them.
 
 use super::InProcessWorld;
 use super::host::Host;

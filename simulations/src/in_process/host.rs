@@ -1,7 +1,7 @@
 //! A node's machine. Its disk and its clock outlive its processes.
 //!
-//! All machines of a simulated run share one real process. A simulated process runs only while it
-//! is *stepped*. A *fault point* is a place in the production code that misbehaves on request.
+//! All machines of a simulated run share one real process. A *fault point* is a place in the
+//! production code that misbehaves on request.
 
 use super::actors::{ActorFaults, FaultPoints};
 use super::auth::CLUSTER;

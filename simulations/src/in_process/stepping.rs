@@ -1,7 +1,6 @@
 //! The simulation loop: delivers segments, steps hosts, and starts and ends faults.
 //!
-//! A *segment* here is a TCP segment. An exit that no fault explains violates X1, the invariant
-//! against crashes.
+//! An exit that no fault explains violates X1, the invariant against crashes.
 
 use super::environment::edge_host;
 use super::{InProcessWorld, RESTART_DELAY};

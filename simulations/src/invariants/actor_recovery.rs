@@ -1,6 +1,6 @@
 //! T1: a failed actor restarts promptly, and undisturbed supervision trees match the declared tree.
 //!
-//! The *bound* is the time allowed for a restart. `Held` carries the number of restarts checked.
+//! `Held` carries the number of restarts checked.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;

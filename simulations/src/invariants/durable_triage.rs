@@ -1,7 +1,6 @@
 //! C4: every acknowledged triage update is present at the end, unless a newer one superseded it.
 //!
-//! A *triage update* is an analyst's change of a finding, such as its status. Its *stamp* orders it
-//! among the others, and the latest wins.
+//! A *triage update* is an analyst's change of a finding, such as its status.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::{JournalEvent, Operation, OperationResult};

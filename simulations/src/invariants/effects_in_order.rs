@@ -2,8 +2,6 @@
 //!
 //! The check looks at effects rather than at beliefs about ownership: effects start in epoch order,
 //! and a fencing receiver never accepts an epoch lower than one it has seen.
-//!
-//! An *effect* is an external action that a node starts right after checking its lease.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;

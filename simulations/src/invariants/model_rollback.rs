@@ -1,7 +1,7 @@
 //! R7: models that perform worse than their predecessors are rolled back automatically.
 //!
 //! A fault rolls out a broken bundle. The journal has `BadModels` when it comes into use, and
-//! `BadModelsGone` after its rollback. The *bound* is the time allowed between the two.
+//! `BadModelsGone` after its rollback.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;

@@ -1,7 +1,6 @@
 //! M3: intact records of a corrupted log are scored, and the rest are quarantined and counted.
 //!
-//! A record is *quarantined* if it is set aside as malformed. The check returns `None` for the
-//! journal entries that do not concern it.
+//! The check returns `None` for the journal entries that do not concern it.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;

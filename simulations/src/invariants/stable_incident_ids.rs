@@ -1,6 +1,4 @@
 //! I2: every incident ID that a node has shown resolves on all nodes at the end.
-//!
-//! The *bound* is the time that a write gets to reach the other nodes.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;

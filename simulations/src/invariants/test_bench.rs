@@ -1,6 +1,4 @@
 //! Builds synthetic journals for checker tests.
-//!
-//! `Heals` marks the end of the faults, and `plan.heal` is the time left after it.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::experiment::Experiment;

@@ -1,7 +1,4 @@
 //! Faults that involve the node binary: rolling upgrades and accidental double starts.
-//!
-//! The harness schedules deadlines with `after`, and calls the `check_*` methods when they pass. A
-//! `fault` is an index into the plan.
 
 use super::harness::{Harness, HarnessEvent};
 use super::node::SHUTDOWN_TIMEOUT;

@@ -4,8 +4,7 @@
 //! The fate of the n-th packet on a link derives from the seed, the link and n. Packets on a link
 //! stay in order unless a fault reorders them. A duplicate arrives late.
 //!
-//! An *endpoint* is a node or the clients' host. A *cut* link drops its packets, and a *clogged*
-//! one holds them until the fault ends.
+//! A *cut* link drops its packets, and a *clogged* one holds them until the fault ends.
 
 use super::tcp::{FilterResult, Firewall, corrupt};
 use crate::plan::{MILLI, Micros, PlannedLink, SECOND, unit};

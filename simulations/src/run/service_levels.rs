@@ -1,7 +1,7 @@
 //! The measures of the `availability` workload. Without observations, they are infinite.
 //!
-//! A *measure* is a named figure that is computed from a chaos run's journal. A *probe* is one
-//! attempt of a client to use a service, with its duration and any error. Shares are in percent.
+//! A *probe* is one attempt of a client to use a service, with its duration and any error. Shares
+//! are in percent.
 
 use crate::journal::{JournalEntry, JournalEvent, Probe, Resources, Service};
 

@@ -1,6 +1,4 @@
 //! `watchfire forecast --findings`: forecasts from the hourly counts of a cluster or of `detect`.
-//!
-//! A band is a forecast's prediction interval at one level, such as 80%.
 
 use super::Arguments;
 use super::output::{print_capacity, print_forecasts};

@@ -1,7 +1,4 @@
 //! The available rules, together with the text that they were loaded from.
-//!
-//! Rules come from the built-in files (the pack), from the sources that `rules add` has stored, and
-//! from `--rules`. A correlation is a Sigma rule that counts the hits of other rules.
 
 use super::source::rule_files;
 use crate::paths;

@@ -1,8 +1,5 @@
 //! `watchfire rules add`, `update`, `remove`, `on` and `off`: edits the rule sources and disabled
 //! rules in a state directory.
-//!
-//! A source is a named set of rule files, stored with the location that it came from. An edit is a
-//! user's version of one rule, which is made in the console and overrides the rule with that ID.
 
 use super::library::RuleLibrary;
 use crate::backend::BackendArgs;

@@ -2,8 +2,6 @@
 //!
 //! Both start from a run's report, which includes its plan. `replay` runs that plan again, and
 //! `shrink` looks for a smaller one that violates the same invariant.
-//!
-//! Times are in microseconds since the start of the run. A trace is a hash of a run's events.
 
 use super::{REPRODUCIBLE_BUILD, ReplayArgs, ShrinkArgs, background, multi_seed, real};
 use crate::output_file::{Kind, OutputFile};

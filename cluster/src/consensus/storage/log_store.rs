@@ -299,7 +299,6 @@ impl RaftLogStorage<Types> for LogStore {
     }
 
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
-        // A mutant is a deliberate bug for testing the simulations, and is off in production.
         if is_live(Mutant::VoteNotStored) {
             self.writer.send(LogWrite::Vote(*vote), FlushListener::Deferred).await?;
         } else {

@@ -1,7 +1,5 @@
 //! Inspects the Raft state that would survive a power loss, to check that promises are durable
 //! before they are sent.
-//!
-//! A *promise* is a granted vote or an acknowledged entry, which Raft requires a node to remember.
 
 use super::log_disk::LogDisk;
 use super::log_store::LogStore;

@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::transport::{Identity, Role};
-use ::coordination::control_log::{ApprovalId, ApprovalState};
 use ::domain::Timestamp;
 
 /// Proposes a command as an operator with this name and role. Returns the reason if the node
@@ -51,24 +50,9 @@ async fn operator_commands_are_authorized_and_attributed() {
         propose(&world, ("joe", Role::ChaosOperator), directive).await,
         Ok(CommandReply::Done)
     );
-    // The requester and approver come from the certificate, not from the command.
-    let (id, now) = (ApprovalId(7), Timestamp::from_micros(1));
-    let request = Command::RequestApproval {
-        id,
-        subject: "isolate 10.0.0.7".into(),
-        requester: "somebody".into(),
-        quorum: 1,
-        expires: Timestamp::from_micros(1_000),
-        now,
-    };
-    let decide =
-        |user: &str| Command::DecideApproval { id, person: user.into(), approve: true, now };
-    propose(&world, ("ann", Role::Responder), request).await.unwrap();
-    let own = propose(&world, ("ann", Role::Responder), decide("bob")).await.unwrap();
-    assert!(own.rejection().is_some(), "requesters cannot approve: {own:?}");
-    propose(&world, ("bob", Role::Responder), decide("eve")).await.unwrap();
-    let approval = eu.read(|log| log.approvals().all()[&id].clone());
-    assert_eq!((&*approval.requester, approval.approvers.len()), ("ann", 1));
-    assert!(approval.approvers.contains("bob"));
-    assert!(matches!(approval.state, ApprovalState::Granted), "{:?}", approval.state);
+    // The author comes from the certificate, not from the command.
+    let (name, by) = ("notes".into(), "somebody".into());
+    let put = Command::PutDocument { name, expected: None, hash: Some([1; 32]), by };
+    propose(&world, ("ann", Role::Admin), put).await.unwrap();
+    assert_eq!(eu.read(|log| log.documents().all()["notes"].by.clone()), "ann");
 }

@@ -128,7 +128,7 @@ impl Bundles {
         self.canary_in(region).or(self.active)
     }
 
-    pub(super) fn canary_in(&self, region: &str) -> Option<u64> {
+    fn canary_in(&self, region: &str) -> Option<u64> {
         self.all.iter().find_map(|(version, bundle)| match &bundle.stage {
             BundleStage::Canary(canary_region) if canary_region == region => Some(*version),
             _ => None,

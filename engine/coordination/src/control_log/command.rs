@@ -3,13 +3,13 @@
 
 use super::GcFloor;
 use super::access::{AccessToken, TokenId};
-use super::approvals::ApprovalId;
 use super::audit::AuditEntry;
 use super::second_factors::SecondFactorChange;
 use super::sites::SiteSettings;
 use super::tenants::{NestedCommand, TenantSettings};
 use crate::control_log::features::FeatureLevel;
 use crate::roles::Role;
+use domain::codec::Retired;
 use domain::exception::{Exception, ExceptionId};
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -48,8 +48,8 @@ pub struct CommandRequest {
 pub enum Command {
     /// Adds a region.
     AddRegion { region: Text },
-    /// Removes a region that has no nodes or workloads.
-    RemoveRegion { region: Text },
+    /// No release has proposed it.
+    Retired1(Retired),
     /// Adds a node to an existing region, or updates it after a restart. A new node needs a unique
     /// name and an id that was never used.
     JoinNode { node: u64, name: Text, region: Text, address: Text, incarnation: u64 },
@@ -89,23 +89,16 @@ pub enum Command {
     WithdrawPlaybook { name: Text },
     /// Sets a flag, or clears it with `None`.
     SetFlag { name: Text, value: Option<Text> },
-    /// Stores a key that only `node` can unwrap, replacing any earlier one.
-    WrapKey { key: Text, node: u64, wrapped: Vec<u8> },
-    /// Removes a key for all nodes.
-    DropKey { key: Text },
-    /// Requests the approval of `subject` by `quorum` users other than the requester.
-    RequestApproval {
-        id: ApprovalId,
-        subject: Text,
-        requester: Text,
-        quorum: u8,
-        expires: Timestamp,
-        now: Timestamp,
-    },
-    /// Records a user's decision on an approval. A single `false` denies the request.
-    DecideApproval { id: ApprovalId, person: Text, approve: bool, now: Timestamp },
-    /// Marks an approval as expired if its deadline has passed.
-    ExpireApproval { id: ApprovalId, now: Timestamp },
+    /// No release has proposed it.
+    Retired2(Retired),
+    /// No release has proposed it.
+    Retired3(Retired),
+    /// No release has proposed it.
+    Retired4(Retired),
+    /// No release has proposed it.
+    Retired5(Retired),
+    /// No release has proposed it.
+    Retired6(Retired),
     /// Changes a workload's regions if its regions and epoch are as expected. The owner remains
     /// until the next assignment.
     RehomeWorkload {

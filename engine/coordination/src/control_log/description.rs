@@ -64,7 +64,7 @@ impl Command {
     }
 
     /// Returns whether the command should wake watchers, as changes to members, owners, active
-    /// models and playbooks do. Flags, keys, approvals, runs, exceptions, users and the audit log
+    /// models and playbooks do. Flags, runs, exceptions, users and the audit log
     /// are read on demand instead: they can change thousands of times per second, and each wake-up
     /// makes every node recheck everything it watches.
     pub fn is_watched(&self) -> bool {
@@ -96,7 +96,6 @@ impl Command {
     fn describe(&self) -> Description {
         match self {
             Self::AddRegion { .. } => cluster("AddRegion", Regions).watched(),
-            Self::RemoveRegion { .. } => cluster("RemoveRegion", Regions).watched(),
             Self::JoinNode { .. } => cluster("JoinNode", Members).watched(),
             Self::AdmitNode { .. } => cluster("AdmitNode", Members).watched(),
             Self::RemoveNode { .. } => cluster("LeaveNode", Members).watched(),
@@ -115,11 +114,12 @@ impl Command {
             Self::ActivatePlaybook { .. } => tenant("ActivatePlaybook", Playbooks).watched(),
             Self::WithdrawPlaybook { .. } => tenant("WithdrawPlaybook", Playbooks).watched(),
             Self::SetFlag { name, .. } => describe_flag(name),
-            Self::WrapKey { .. } => cluster("WrapKey", Keys),
-            Self::DropKey { .. } => cluster("DropKey", Keys),
-            Self::RequestApproval { .. } => tenant("RequestApproval", Approvals),
-            Self::DecideApproval { .. } => tenant("Decide", Approvals),
-            Self::ExpireApproval { .. } => tenant("ExpireApproval", Approvals),
+            Self::Retired1(never)
+            | Self::Retired2(never)
+            | Self::Retired3(never)
+            | Self::Retired4(never)
+            | Self::Retired5(never)
+            | Self::Retired6(never) => match *never {},
             Self::RehomeWorkload { .. } => cluster("RehomeWorkload", Regions).watched(),
             Self::BarName { .. } => cluster("Bar", Members).watched(),
             Self::UnbarName { .. } => cluster("Unbar", Members).watched(),
@@ -189,12 +189,12 @@ mod tests {
     use super::*;
     use crate::features::FeatureLevel;
 
-    /// The names of the commands, in the order of their encoding.
+    /// The names of the commands, in the order of their encoding. A dash is a retired one.
     const RELEASED_NAMES: &str = "\
-        AddRegion RemoveRegion JoinNode AdmitNode LeaveNode DefineWorkload PlaceWorkload \
+        AddRegion - JoinNode AdmitNode LeaveNode DefineWorkload PlaceWorkload \
         AssignWorkload RemoveWorkload RegisterBundle ShadowBundle ReadyBundle CanaryBundle \
         ActivateBundle RollbackBundle RetireBundle PublishPlaybook ActivatePlaybook \
-        WithdrawPlaybook SetFlag WrapKey DropKey RequestApproval Decide ExpireApproval \
+        WithdrawPlaybook SetFlag - - - - - \
         RehomeWorkload Bar Unbar RaiseFloor AddException RemoveException PutPerson RemovePerson \
         SetPassword AddPass EndPass UseLink Note PutDocument PutPersonIn AddPassIn PutRun \
         RaiseLevel AddSite UpdateSite RemoveSite BindKey Privacy PutTenant RemoveTenant InTenant \
@@ -214,14 +214,15 @@ mod tests {
 
     #[test]
     fn commands_keep_their_released_names_and_positions() {
-        let names: Vec<_> = (0..).map_while(command_at).map(|command| command.name()).collect();
-        assert_eq!(names.join(" "), RELEASED_NAMES);
+        let name_at = |position| command_at(position).map_or("-", |command| command.name());
+        let names = Vec::from_iter((0..128).map(name_at)).join(" ");
+        assert_eq!(names.trim_end_matches(" -"), RELEASED_NAMES);
     }
 
     /// The change of a second factor is the last command that the previous release can decode.
     #[test]
     fn later_commands_need_a_later_level() {
-        let commands = (0..).map_while(command_at);
+        let commands = (0..128).filter_map(command_at);
         for command in commands.skip_while(|command| command.name() != "SecondFactor").skip(1) {
             assert!(command.feature().level() > FeatureLevel::OLDEST, "{}", command.name());
         }

@@ -85,20 +85,8 @@ pub const MAX_OUTCOMES: usize = 4_096;
 /// An outcome records the playbook, the context, the time and the result.
 pub const MAX_OUTCOME_BYTES: usize = 256;
 
-/// Maximum number of named keys: signing keys and their successors.
-pub const MAX_KEYS: usize = 16;
-
-/// Maximum size of a key wrapped for one node. The largest case is a 4,096-bit RSA wrap.
-pub const MAX_WRAPPED_KEY_BYTES: usize = 512;
-
-/// At the limit, the oldest closed approval is evicted.
-pub const MAX_APPROVALS: usize = 4_096;
-
-/// Maximum number of required approvers. More cannot be gathered during an incident.
-pub const MAX_QUORUM: u8 = 16;
-
-/// Maximum size of an approval's description.
-pub const MAX_SUBJECT_BYTES: usize = 512;
+/// Maximum size of the reason for a legal hold.
+pub const MAX_HOLD_REASON_BYTES: usize = 512;
 
 /// Maximum number of clients with cached replies; the longest idle one is evicted. Each node and
 /// each of its operator sessions is a client.

@@ -71,16 +71,6 @@ impl Nodes {
         Ok(CommandReply::Done)
     }
 
-    /// Removes a region that has no members. The caller must have checked that no workload uses it.
-    pub(super) fn remove_region(&mut self, region: &Text) -> ApplyResult {
-        self.check_region(region)?;
-        if let Some((id, _)) = self.present.iter().find(|(_, node)| node.region == *region) {
-            return Err(in_use(ObjectKind::Region, region, ObjectKind::Node, id));
-        }
-        self.regions.remove(region);
-        Ok(CommandReply::Done)
-    }
-
     /// Adds a node, or records the new address and incarnation of a member that has restarted.
     pub(super) fn join(&mut self, id: u64, node: Node) -> ApplyResult {
         check_name(ObjectKind::Node, &node.name)?;

@@ -3,7 +3,7 @@
 //! A *hold* forbids the erasure of a subject's data. A subject may be a person, account, host or
 //! address, and its *profiles* are the keys of its detection state.
 
-use super::limits::{MAX_ERASURES, MAX_HOLDS, MAX_SUBJECT_BYTES};
+use super::limits::{MAX_ERASURES, MAX_HOLD_REASON_BYTES, MAX_HOLDS};
 use super::reply::{ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_size};
 use crate::roles::Role;
 use erasure::{Erasure, Erasures, Hold, LEGACY_PROFILE_KEYS, MAX_PROFILE_KEYS, Subject, SubjectId};
@@ -101,7 +101,7 @@ impl Privacy {
     /// Places or replaces a legal hold, and returns whether that changed anything.
     fn hold(&mut self, hold: &Hold) -> Result<bool, Rejection> {
         check_subject(&hold.subject)?;
-        check_size(ObjectKind::Hold, hold.reason.len(), MAX_SUBJECT_BYTES)?;
+        check_size(ObjectKind::Hold, hold.reason.len(), MAX_HOLD_REASON_BYTES)?;
         if !self.holds.contains_key(&hold.subject.id) {
             check_capacity(ObjectKind::Hold, self.holds.len(), MAX_HOLDS)?;
         }

@@ -37,7 +37,6 @@ fn placement() -> impl Strategy<Value = Command> {
     let workload = || 0u32..3;
     prop_oneof![
         3 => name().prop_map(|region| Command::AddRegion { region }),
-        1 => name().prop_map(|region| Command::RemoveRegion { region }),
         4 => (number(), name(), name(), 0u64..4).prop_map(|(node, name, region, incarnation)| {
             Command::JoinNode { node, name, region, address: "h:1".into(), incarnation }
         }),
@@ -101,7 +100,6 @@ fn rollout() -> impl Strategy<Value = Command> {
 }
 
 fn settings() -> impl Strategy<Value = Command> {
-    let id = || (0u128..3).prop_map(ApprovalId);
     prop_oneof![
         (name(), number(), 0u8..3).prop_map(|(name, version, h)| Command::PublishPlaybook {
             name,
@@ -112,23 +110,6 @@ fn settings() -> impl Strategy<Value = Command> {
         name().prop_map(|name| Command::WithdrawPlaybook { name }),
         (name(), prop::option::of(evidence()))
             .prop_map(|(name, value)| Command::SetFlag { name, value }),
-        (name(), number(), prop::collection::vec(any::<u8>(), 0..4))
-            .prop_map(|(key, node, wrapped)| Command::WrapKey { key, node, wrapped }),
-        name().prop_map(|key| Command::DropKey { key }),
-        (id(), evidence(), name(), 0u8..20, time(), time()).prop_map(
-            |(id, subject, requester, quorum, expires, now)| Command::RequestApproval {
-                id,
-                subject,
-                requester,
-                quorum,
-                expires,
-                now,
-            }
-        ),
-        (id(), name(), any::<bool>(), time()).prop_map(|(id, person, approve, now)| {
-            Command::DecideApproval { id, person, approve, now }
-        }),
-        (id(), time()).prop_map(|(id, now)| Command::ExpireApproval { id, now }),
         (name(), evidence(), time()).prop_map(|(host, reason, until)| {
             let host = Some(host);
             Command::AddException(Box::new(Exception { host, reason, until, ..Default::default() }))
@@ -343,12 +324,9 @@ fn largest_state_fits_in_snapshot() {
         }
     }
     let replies = codec::encode(1, &clients).unwrap().len();
-    // Worst cases: every approval has all approvers, every bundle all nodes, and so on.
-    let approvals = MAX_APPROVALS
-        * (MAX_SUBJECT_BYTES + (usize::from(MAX_QUORUM) + 1) * (MAX_NAME_BYTES + 8) + 64);
+    // Worst cases: every bundle has all nodes, and so on.
     let bundles = MAX_BUNDLES * (MAX_NODES + 8) * (MAX_EVIDENCE_BYTES + 16);
     let playbooks = MAX_PLAYBOOKS * (MAX_NAME_BYTES + 32 + MAX_PLAYBOOK_VERSIONS * 40);
-    let keys = MAX_KEYS * (MAX_NAME_BYTES + 8 + MAX_NODES * (MAX_WRAPPED_KEY_BYTES + 16));
     let flags = MAX_FLAGS * (MAX_NAME_BYTES + MAX_FLAG_BYTES + 16);
     let exceptions = MAX_EXCEPTIONS * (MAX_EXCEPTION_BYTES + 64);
     let documents = MAX_DOCUMENTS * (MAX_DOCUMENT_NAME_BYTES + MAX_NAME_BYTES + 64);
@@ -369,7 +347,7 @@ fn largest_state_fits_in_snapshot() {
         + MAX_RUNS * MAX_RUN_BYTES
         + MAX_BYTES_IN_EFFECT
         + MAX_OUTCOMES * (MAX_OUTCOME_BYTES + 8);
-    let settings = playbooks + keys + flags + exceptions + documents + access + audit + runs;
-    let all = replies + approvals + bundles + settings + small + nodes;
+    let settings = playbooks + flags + exceptions + documents + access + audit + runs;
+    let all = replies + bundles + settings + small + nodes;
     assert!(all < 47 << 20, "{all} bytes");
 }

@@ -1,9 +1,9 @@
 //! The control log's replies to commands.
 
-use super::approvals::ApprovalState;
 use super::bundles::BundleStage;
 use super::command::Client;
 use domain::Text;
+use domain::codec::Retired;
 use serde::{Deserialize, Serialize};
 
 /// The reply to a request, identical on every node. A retry gets the original reply.
@@ -17,8 +17,7 @@ pub enum CommandReply {
     Epoch(u64),
     /// The version assigned to a bundle, document or run.
     Version(u64),
-    /// The approval's resulting state.
-    Approval(ApprovalState),
+    Retired1(Retired),
     /// The command was rejected and changed nothing.
     Rejected(Rejection),
 }
@@ -47,11 +46,10 @@ pub enum ObjectKind {
     PlaybookVersion,
     Flag,
     Key,
-    Approval,
+    Retired1(Retired),
     User,
-    /// The description of an approval.
-    ApprovalSubject,
-    Quorum,
+    Retired2(Retired),
+    Retired3(Retired),
     Exception,
     /// A sign-in link, session or API key.
     Token,
@@ -81,10 +79,7 @@ impl std::fmt::Display for ObjectKind {
             Self::PlaybookVersion => "playbook version",
             Self::Flag => "flag",
             Self::Key => "key",
-            Self::Approval => "approval",
             Self::User => "user",
-            Self::ApprovalSubject => "subject",
-            Self::Quorum => "quorum",
             Self::Exception => "exception",
             Self::Token => "sign-in link, session or API key",
             Self::Password => "password",
@@ -97,6 +92,9 @@ impl std::fmt::Display for ObjectKind {
             Self::Tenant => "tenant",
             Self::DefaultFilter => "default filter",
             Self::SecondFactor => "second factor",
+            Self::Retired1(never) | Self::Retired2(never) | Self::Retired3(never) => {
+                match *never {}
+            }
         })
     }
 }
@@ -141,10 +139,10 @@ pub enum Rejection {
     NotReady { version: u64, region: Text },
     #[error("playbook version {given} must be greater than the newest version, {newest}")]
     OldVersion { given: u64, newest: u64 },
-    #[error("the approval request has already been decided or has expired")]
-    AlreadyDecided(ApprovalState),
-    #[error("requesters cannot approve their own requests")]
-    OwnRequest,
+    #[error("{0:?}")]
+    Retired1(Retired),
+    #[error("{0:?}")]
+    Retired2(Retired),
     #[error("the expiry time must be in the future")]
     AlreadyExpired,
     /// The cached reply is evicted. An earlier attempt may have been applied, but not this one.
@@ -188,11 +186,11 @@ pub enum Rejection {
     CodeUsed,
 }
 
-/// Returns the unit of a size limit. Quorums and shards are plain numbers. `Region` has no unit
+/// Returns the unit of a size limit. Shards are plain numbers. `Region` has no unit
 /// either, because it is used both for a name that is too long and for too many regions in a scope.
 const fn size_unit(kind: ObjectKind) -> &'static str {
-    use ObjectKind::{Quorum, Region, Shard};
-    if matches!(kind, Quorum | Region | Shard) { "" } else { " bytes" }
+    use ObjectKind::{Region, Shard};
+    if matches!(kind, Region | Shard) { "" } else { " bytes" }
 }
 
 /// Describes a full collection, with advice. Sign-in links and API keys share one kind, so only

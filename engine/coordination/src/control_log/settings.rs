@@ -1,13 +1,10 @@
-//! Cluster flags, including the garbage collection floor, and keys wrapped for individual nodes.
-//!
-//! A *wrapped* key is encrypted so that only one node can read it.
+//! Cluster flags, including the garbage collection floor.
 
-use super::limits::{MAX_FLAG_BYTES, MAX_FLAGS, MAX_KEYS, MAX_WRAPPED_KEY_BYTES};
-use super::nodes::Nodes;
+use super::limits::{MAX_FLAG_BYTES, MAX_FLAGS};
 use super::reply::{
     ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_name, check_size,
-    unknown,
 };
+use domain::codec::Retired;
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -107,21 +104,16 @@ impl GcFloor {
     }
 }
 
-/// Flags and wrapped keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterSettings {
     flags: BTreeMap<Text, Text>,
-    /// The wrapped copies of each key, by the id of the node that can unwrap them.
-    keys: BTreeMap<Text, BTreeMap<u64, Vec<u8>>>,
+    /// Always empty. Every snapshot format has a list in this place.
+    retired: Vec<Retired>,
 }
 
 impl ClusterSettings {
     pub const fn flags(&self) -> &BTreeMap<Text, Text> {
         &self.flags
-    }
-
-    pub fn wrapped(&self, key: &str, node: u64) -> Option<&[u8]> {
-        self.keys.get(key)?.get(&node).map(Vec::as_slice)
     }
 
     /// Replaces the selected flags with those of `other`.
@@ -166,37 +158,5 @@ impl ClusterSettings {
 
         let before = self.flags.insert(name.clone(), value.clone());
         Ok(CommandReply::done_if(before.as_ref() != Some(value)))
-    }
-
-    pub(super) fn wrap_key(
-        &mut self,
-        key: &Text,
-        node: u64,
-        wrapped: &[u8],
-        nodes: &Nodes,
-    ) -> ApplyResult {
-        check_name(ObjectKind::Key, key)?;
-        nodes.get(node)?;
-        if wrapped.is_empty() {
-            return Err(Rejection::Empty(ObjectKind::Key));
-        }
-        check_size(ObjectKind::Key, wrapped.len(), MAX_WRAPPED_KEY_BYTES)?;
-        if !self.keys.contains_key(key) {
-            check_capacity(ObjectKind::Key, self.keys.len(), MAX_KEYS)?;
-        }
-
-        let before = self.keys.entry(key.clone()).or_default().insert(node, wrapped.to_vec());
-        Ok(CommandReply::done_if(before.as_deref() != Some(wrapped)))
-    }
-
-    pub(super) fn drop_key(&mut self, key: &Text) -> ApplyResult {
-        self.keys.remove(key).ok_or_else(|| unknown(ObjectKind::Key, key))?;
-        Ok(CommandReply::Done)
-    }
-
-    pub(super) fn node_left(&mut self, node: u64) {
-        for wrapped in self.keys.values_mut() {
-            wrapped.remove(&node);
-        }
     }
 }

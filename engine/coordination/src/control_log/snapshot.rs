@@ -2,19 +2,17 @@
 //!
 //! A snapshot's first byte is its format. Serde skips the fields of `ControlLog` that format 4
 //! lacks, so later formats append them in a tuple. Tuples add no bytes, however they are nested.
-//!
-//! Among these, `reach` holds the regions to which users and tokens are restricted, and `level` is
-//! the cluster's feature level. Each tenant has a control log nested in the default tenant's.
+//! Each tenant has a control log nested in the default tenant's.
 
 use super::clients::ReplyCache;
 use super::second_factors::SecondFactors;
 use super::tenants::{Tenant, TenantSettings};
 use super::{
-    Approvals, Bundles, ClusterSettings, ControlLog, Nodes, Playbooks, Preferences, Privacy,
-    RegionScopes, Revocations, Runs, Sites, Tenants, Workloads,
+    Bundles, ClusterSettings, ControlLog, Nodes, Playbooks, Preferences, Privacy, RegionScopes,
+    Revocations, Runs, Sites, Tenants, Workloads,
 };
 use domain::Text;
-use domain::codec;
+use domain::codec::{self, Retired};
 use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -53,7 +51,7 @@ struct TenantEntry {
 
 /// The fields of format 1, in order. The numbers are the applied index and the epoch.
 type LegacySnapshot =
-    (u64, u64, Nodes, Workloads, Bundles, (Playbooks, ClusterSettings, Approvals, ReplyCache));
+    (u64, u64, Nodes, Workloads, Bundles, (Playbooks, ClusterSettings, Vec<Retired>, ReplyCache));
 
 /// A failure to encode or decode a snapshot.
 #[derive(Debug, thiserror::Error)]
@@ -65,7 +63,6 @@ pub enum Error {
 impl ControlLog {
     /// Encodes a snapshot. The limits ensure that it fits.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
-        // Mutants are deliberate bugs for testing the simulations, and are off in production.
         if is_live(Mutant::SnapshotForgetsReplies) {
             let without = Self { clients: ReplyCache::default(), ..self.clone() };
             return without.encode_snapshot();
@@ -230,7 +227,7 @@ impl ControlLog {
 
         let rest;
         (log.applied, log.epoch, log.nodes, log.workloads, log.bundles, rest) = first;
-        (log.playbooks, log.settings, log.approvals, log.clients) = rest;
+        (log.playbooks, log.settings, log.retired, log.clients) = rest;
         Ok(log)
     }
 

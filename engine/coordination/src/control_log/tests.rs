@@ -142,13 +142,8 @@ fn node_leaves_only_when_unused_and_cannot_rejoin() {
     bench.run(assign(Some(1), 0));
     let leave = bench.run(Command::RemoveNode { node: 1 });
     assert_eq!(refused(&leave).to_string(), "node 1 is in use by workload 7");
-    let region = bench.run(Command::RemoveRegion { region: "b".into() });
-    assert_eq!(refused(&region).to_string(), "region b is in use by workload 7");
-    bench.run(Command::WrapKey { key: "sign".into(), node: 1, wrapped: vec![1] });
-    assert_eq!(bench.log.settings().wrapped("sign", 1), Some(&[1][..]));
     bench.run(assign(Some(2), 1));
     assert_eq!(bench.run(Command::RemoveNode { node: 1 }), CommandReply::Done);
-    assert_eq!(bench.log.settings().wrapped("sign", 1), None);
     assert_eq!(refused(&bench.run(join(1, "a", 2))), &Rejection::NodeLeft(1));
 }
 
@@ -258,73 +253,6 @@ fn playbook_retains_newest_and_active_versions() {
     assert_eq!(versions.len(), MAX_PLAYBOOK_VERSIONS);
     assert!(versions.contains_key(&1) && !versions.contains_key(&2));
     assert_eq!(refused(&bench.run(publish(3))), &Rejection::OldVersion { given: 3, newest: 39 });
-}
-
-#[test]
-fn approval_requires_quorum_before_deadline() {
-    let mut bench = Bench::default();
-    let at = Timestamp::from_micros;
-    let request = |id, quorum, expires| Command::RequestApproval {
-        id: ApprovalId(id),
-        subject: "isolate db-1".into(),
-        requester: "ann".into(),
-        quorum,
-        expires: at(expires),
-        now: at(0),
-    };
-    let decide = |id, user: &str, approve, now| Command::DecideApproval {
-        id: ApprovalId(id),
-        person: user.into(),
-        approve,
-        now: at(now),
-    };
-    let open = |missing| CommandReply::Approval(ApprovalState::Open { missing });
-    assert_eq!(bench.run(request(1, 2, 10)), open(2));
-    assert_eq!(refused(&bench.run(decide(1, "ann", true, 1))), &Rejection::OwnRequest);
-    assert_eq!(bench.run(decide(1, "bob", true, 2)), open(1));
-    assert_eq!(bench.run(decide(1, "bob", true, 3)), open(1), "each user counts once");
-    assert_eq!(
-        bench.run(decide(1, "eve", true, 9)),
-        CommandReply::Approval(ApprovalState::Granted)
-    );
-    let decided = Rejection::AlreadyDecided(ApprovalState::Granted);
-    assert_eq!(refused(&bench.run(decide(1, "tom", false, 9))), &decided);
-    bench.run(request(2, 1, 10));
-    let expired = Rejection::AlreadyDecided(ApprovalState::Expired);
-    let late = bench.run(decide(2, "bob", true, 10));
-    assert_eq!(late, CommandReply::Approval(ApprovalState::Expired));
-    assert_eq!(refused(&bench.run(decide(2, "bob", true, 5))), &expired, "a slow clock");
-    bench.run(request(3, 1, 10));
-    assert_eq!(
-        bench.run(decide(3, "bob", false, 1)),
-        CommandReply::Approval(ApprovalState::Denied)
-    );
-    assert_eq!(refused(&bench.run(request(4, 1, 0))), &Rejection::AlreadyExpired);
-}
-
-#[test]
-fn full_approval_list_evicts_only_closed_approvals() {
-    let mut approvals = Approvals::default();
-    let at = Timestamp::from_micros;
-    let new = |request_index: u64, expires| Approval {
-        subject: Text::default(),
-        requester: "ann".into(),
-        quorum: 1,
-        expires: at(expires),
-        approvers: BTreeSet::new(),
-        state: ApprovalState::Open { missing: 1 },
-        request_index,
-    };
-    for n in 0..MAX_APPROVALS as u64 {
-        approvals.request(ApprovalId(n.into()), new(n, 100), at(1)).unwrap();
-    }
-    let more = ApprovalId(1 << 40);
-    let full = Rejection::Full { kind: ObjectKind::Approval, limit: MAX_APPROVALS as u64 };
-    assert_eq!(approvals.request(more, new(9_999, 200), at(1)), Err(full));
-    approvals.decide(ApprovalId(5), &"bob".into(), true, at(2)).unwrap();
-    approvals.request(more, new(9_999, 200), at(3)).unwrap();
-    assert!(!approvals.all().contains_key(&ApprovalId(5)));
-    assert_eq!(approvals.all().len(), MAX_APPROVALS);
 }
 
 #[test]

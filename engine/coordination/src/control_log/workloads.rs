@@ -61,14 +61,6 @@ impl Workloads {
             .map(|(number, _)| *number)
     }
 
-    /// Returns any workload with this home or failover region.
-    pub(super) fn placed_in(&self, region: &Text) -> Option<u32> {
-        self.all
-            .iter()
-            .find(|(_, workload)| workload.home == *region || workload.failover == *region)
-            .map(|(number, _)| *number)
-    }
-
     fn get_mut(&mut self, number: u32) -> Result<&mut Workload, Rejection> {
         self.all.get_mut(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))
     }

@@ -376,7 +376,6 @@ impl ReplicatedFinding {
         changed |= self.rules.join(&other.rules);
 
         for count in &other.counts {
-            // A mutant is a deliberate bug for testing the simulations, and is off in production.
             if is_live(Mutant::CountsAreAdded)
                 && let Some(existing) =
                     self.counts.iter_mut().find(|existing| log_key(existing) == log_key(count))

@@ -1,7 +1,4 @@
 //! Describes the matching events of a batch, for timelines.
-//!
-//! A *match* is an event that a rule or the models reported, and a *timeline* lists matches in
-//! order for an analyst.
 
 use super::{FinalizedBatch, VerdictProcessor};
 use crate::explain::truncate;

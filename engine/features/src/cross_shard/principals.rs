@@ -1,7 +1,5 @@
 //! The state of the principals that make API calls: the operations, regions, networks and clients
 //! that each has used, and its recent activity.
-//!
-//! A *principal* is a user or role of a cloud platform.
 
 use super::CrossShardState;
 use crate::rows::api_calls::{client_name, operation_hash};

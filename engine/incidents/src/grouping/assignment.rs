@@ -7,8 +7,7 @@
 //! attack with its victim. A *family* is a set of classes that call for the same response.
 //!
 //! Keys depend only on the replicated sample of a finding's targets. A *self-reported* finding
-//! comes from the host's own log, which shows that the host is internal. An *overflow finding*
-//! collects the events for which a node's table had no room.
+//! comes from the host's own log, which shows that the host is internal.
 
 use super::{
     ClassFamily, Escalations, FindingGroup, IncidentKey, MIN_SWEEP_HOSTS, background, intrusions,

@@ -1,6 +1,4 @@
 //! The contributions to the risk of each host and account, from which it follows at any time.
-//!
-//! A signal is a model score that came close to the threshold, but produced no finding.
 
 use crate::grouping::parties::claims;
 use crate::grouping::subjects::Subjects;

@@ -2,8 +2,6 @@
 //!
 //! The encodings of [`Goal`] and [`Collector`](crate::Collector) are fixed, so these types travel
 //! beside them.
-//!
-//! A *scan* is one node's part of a search.
 
 use super::Goal;
 use super::ranking::{RankedEvents, Ranking};

@@ -1,8 +1,7 @@
 //! `matches`: (finding, time, event) → an event of a finding's timeline, and `matches_order`:
 //! sequence number → finding, for evicting the timelines that were begun first.
 //!
-//! A match is stored as a short form of an event that a finding has counted, and the *timeline* is
-//! all of them in order. The *outline* summarizes it.
+//! The *outline* summarizes it.
 
 use crate::{Result, StoreView, record};
 use domain::timeline::{Match, MatchKey, Outline};

@@ -1,8 +1,7 @@
 //! Cluster membership operations: voters, removal and the certificate deny list.
 //!
-//! A *voter* counts towards Raft's quorum, whereas a *learner* only follows the log. To *bar* a
-//! name is to put it on the deny list, which rejects all its certificates. A *revocation* rejects
-//! only those that were issued before some time.
+//! To *bar* a name is to put it on the deny list, which rejects all its certificates. A
+//! *revocation* rejects only those that were issued before some time.
 
 use super::client::{CHANGE_TIMEOUT, NODE_TIMEOUT, member, node_errors, unexpected};
 use super::{ClusterClient, CommitOutcome, Error, NodeResults};

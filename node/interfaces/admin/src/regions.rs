@@ -1,8 +1,7 @@
 //! Region health, and the operations that drain, fail over or isolate a whole region.
 //!
 //! Such an operation is an *order*. It is only recorded in the control log, and the leader then
-//! moves the workloads. A workload's *home* is the region in which it normally runs, and it is
-//! *unplaced* if no node can take it.
+//! moves the workloads.
 
 use super::client::unexpected;
 use super::placement::{PlacementSnapshot, WorkloadStatus};

@@ -1,10 +1,6 @@
 //! Sites: their status and settings, and the nodes through which logs reach one.
 //!
-//! A site is a set of logs that one node analyzes together, and a division is a site that takes
-//! some networks from its parent. The identity site tracks accounts across all others.
-//!
-//! A site runs in its *home* region, and may move only to its *failover* regions, which keeps its
-//! logs within them.
+//! The identity site tracks accounts across all others.
 
 use super::client::{NODE_TIMEOUT, member, node_errors, status, unexpected};
 use super::{ClusterClient, Error, MoveOutcome, MovePlan, NodeClient, ReachableNode};

@@ -1,8 +1,7 @@
 //! Routes that analyze records and return the result for each event, and account profiles.
 //!
 //! Unlike a dry run, they ingest the records. The three analysis routes differ only in the results
-//! that they return, which a [`ChannelType`] selects. A *profile* is what the cluster has learned
-//! about an account's usual logons.
+//! that they return, which a [`ChannelType`] selects.
 
 use super::guard::require_permission;
 use super::logs::{self, RejectedRecord, rejected_records};

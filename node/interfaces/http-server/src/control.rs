@@ -1,8 +1,8 @@
 //! The API's access to the control log, which holds users, credentials and the audit log. The log
 //! is either replicated by a cluster or local to one process.
 //!
-//! A node is *detached* while its region is cut off from the quorum. A *link* is its connection to
-//! one peer, whose `heard_ms` is the age of that peer's last heartbeat.
+//! A *link* is its connection to one peer, whose `heard_ms` is the age of that peer's last
+//! heartbeat.
 
 use super::problem::Problem;
 use admin::Error;

@@ -6,7 +6,7 @@
 //! escaping, and the Content Security Policy allows only the page's own stylesheet.
 //!
 //! An evaluation trains on one table and tests on another, whose rows are labelled as benign or as
-//! attacks. A *scorer* is one detector or their ensemble.
+//! attacks.
 
 use super::document::{head, style_only_policy};
 use formatting::{number, percent, visible};

@@ -1,8 +1,7 @@
 //! Forecasting for tables of time series. Fits a model to each series and reports forecasts,
 //! critical windows and backtests.
 //!
-//! An *origin* is the time from which a forecast starts, and the *horizon* its length in steps. A
-//! *series window* is the history up to one origin.
+//! A *series window* is the history up to one origin.
 
 pub mod capacity;
 mod notes;

@@ -1,7 +1,6 @@
 //! The forecast page: hourly history with prediction intervals for the coming days.
 //!
-//! Each series has a *measure*: events, flagged events or new findings, of one class or, with the
-//! class `None`, in total. An hour's counts are read `SETTLE_DELAY` after its end.
+//! An hour's counts are read `SETTLE_DELAY` after its end.
 
 use super::plot::{self, ChartSize, format_count, measure_label};
 use super::widgets::{empty_state, error_state, short_time, slow_freshness};

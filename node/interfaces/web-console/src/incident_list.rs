@@ -1,7 +1,6 @@
 //! The list of incidents: its views, search, filters and order.
 //!
-//! An incident is *folded* if its findings resemble known false positives. It is then listed only
-//! in the view "Noise".
+//! It is then listed only in the view "Noise".
 
 pub mod default_filter;
 mod map;

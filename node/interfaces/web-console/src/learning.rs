@@ -1,7 +1,4 @@
 //! The retraining panels of the models page: training cycles, drift and new devices.
-//!
-//! *Drift* is a change of the events since the training, and a *new device* one that the training
-//! data lacks.
 
 use super::widgets::error_state;
 use super::{Console, PageRequest};

@@ -1,8 +1,6 @@
 //! Reads published indicator files, and stores indicator lists in a state directory.
 //!
 //! A stored list is JSON Lines: a header, then one indicator per line.
-//!
-//! An *indicator* is a known sign of an attack, such as an address, a domain or a file's hash.
 
 use domain::Timestamp;
 use formatting::visible;

@@ -1,7 +1,6 @@
 //! The change feed of findings, and the data that a run retains for its report.
 //!
-//! The *feed* picks the changes that are worth reporting from each detection record. A weak
-//! *signal* adds to an entity's risk without making a finding.
+//! The *feed* picks the changes that are worth reporting from each detection record.
 
 use crate::adapters::examples::ExampleStore;
 use crate::adapters::output::FindingsOutput;

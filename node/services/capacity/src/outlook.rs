@@ -1,8 +1,6 @@
 //! Decides what follows from the forecast of one of the cluster's totals.
 //!
 //! Only a forecast that beats the seasonal naive one, which repeats the past, is acted on.
-//!
-//! An outlook's *skill* is the error of past forecasts next to that of the naive one.
 
 use domain::{Severity, Timestamp};
 use forecast::skill::Skill;

@@ -1,12 +1,9 @@
 //! Serves the requests of the data lane.
 //!
-//! The *data lane* is the part of the transport that carries events. Senders *append* the bytes of
-//! logs. Nodes forward *shares*, the events of one source for one owner, and exchange verdicts and
-//! *checkpoints* of entity state. Operators read results.
+//! Senders *append* the bytes of logs. Nodes forward *shares*, the events of one source for one
+//! owner, and exchange verdicts and *checkpoints* of entity state. Operators read results.
 //!
-//! The *ledger* lists the byte ranges of each source that have been analyzed. *Registers* are small
-//! values stored on a majority of nodes, such as log headers. A *mark* says that a range of a log
-//! was already analyzed in sorted order. Each `DataRequest` variant documents its own request.
+//! Each `DataRequest` variant documents its own request.
 
 use crate::analytics::triage_time;
 use crate::limits::{

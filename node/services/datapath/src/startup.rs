@@ -1,8 +1,7 @@
 //! Assembles the parts of the data path and starts the node's actors.
 //!
 //! `Ingest` decodes and routes records, the `Engine` analyzes the events that this node owns, and
-//! the `VerdictWriter` stores the results. The *ledger* lists the analyzed byte ranges,
-//! *checkpoints* hold entity state, and *registers* are small replicated values.
+//! the `VerdictWriter` stores the results.
 
 use crate::analytics::hourly_counts::HourlyCounts;
 use crate::limits::{

@@ -2,8 +2,7 @@
 //! block.
 //!
 //! The *scope* says which files are encrypted (*sealed*): whatever may hold a secret, or
-//! everything. The *generation* rises with each key rotation. A file is *stale* until it has been
-//! rewritten under the current ones.
+//! everything.
 
 use crate::Error;
 use crate::adapters::files::{self, check_space, if_found};

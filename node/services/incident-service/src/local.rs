@@ -1,9 +1,7 @@
 //! The incidents and the triage state in the store of `detect`, which has a single writer.
 //!
 //! This reuses the cluster's types, in which each triage field carries a *stamp* and the later
-//! stamp wins. To *file* a finding is to assign it to an incident. *Records* are the stored facts
-//! about incidents, such as their findings, comments and history. A *reopening* takes back an
-//! analyst's decision when a finding gains new evidence.
+//! stamp wins. A *reopening* takes back an analyst's decision when a finding gains new evidence.
 
 use crate::Outcome;
 use crate::limits::MAX_STEPS;

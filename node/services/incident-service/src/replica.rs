@@ -1,6 +1,5 @@
 //! A node's copy of the incident records.
 //!
-//! *Records* are the stored facts about incidents, such as their findings, comments and history.
 //! They merge in any order. Nodes compare them by one digest per *bucket* of keys. Names under a
 //! privacy *erasure* are masked before a record is stored.
 

@@ -4,7 +4,7 @@
 //! ID stores what it files, so each side of a partition has one such node. A person's action stores
 //! it too. The records merge, so it does no harm if several nodes file at once.
 //!
-//! To *file* a finding is to assign it to an incident. A *snapshot* is the state of all incidents.
+//! A *snapshot* is the state of all incidents.
 //!
 //! *Records* are the replicated facts about incidents, such as their findings, comments and
 //! history.

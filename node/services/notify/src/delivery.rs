@@ -672,7 +672,6 @@ async fn deliver(
         }
         match Arc::clone(client).send_detached(payload).await {
             Ok(response) => responses.push(response),
-            // A deliberate bug, enabled only to prove that the simulations detect it.
             Err(_) if is_live(Mutant::DeliveryNotRetried) => return SendOutcome::Accepted,
             Err(reason) => return redactor.apply(SendOutcome::Retry { reason, after_secs: None }),
         }

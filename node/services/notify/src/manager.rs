@@ -1,6 +1,5 @@
 //! The actor that keeps one channel actor running for each committed channel.
 //!
-//! A notification channel is *committed* once the control log has the hash of its configuration.
 //! Each node fetches that document separately.
 
 use super::channel_actor::{ChannelActor, test};

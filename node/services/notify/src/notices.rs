@@ -423,7 +423,6 @@ pub fn rate_limit(notices: Vec<IncidentNotice>, sent: &[Severity]) -> Vec<Incide
     let mut selected = Vec::new();
     let mut openings = openings.into_iter();
     while let Some(notice) = openings.next() {
-        // A deliberate bug, enabled only to prove that the simulations detect it.
         let counts_all = is_live(Mutant::MessagesNotReserved);
         let counts = |priority: &&Severity| counts_all || **priority >= notice.priority();
         let earlier = sent.iter().filter(counts).count();

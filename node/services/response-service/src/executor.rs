@@ -131,7 +131,6 @@ impl ResponseService {
         is_retry: bool,
     ) -> RunInput {
         let key = undo.action.key.clone();
-        // A deliberate bug, enabled only to prove that the simulations detect it.
         if is_live(Mutant::UndoSkipsAction) {
             return RunInput::Undone { key };
         }

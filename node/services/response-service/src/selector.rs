@@ -2,8 +2,6 @@
 //!
 //! Finished runs leave their outcome in the control log, so the selectors of all nodes agree, and a
 //! restarted one loses nothing.
-//!
-//! A *case* is what a ranking depends on: a finding's class, criticality and region.
 
 use super::cache::ActivePlaybook;
 use super::stored::outcome::decode_outcome;

@@ -1,9 +1,8 @@
 //! All rules of one version of the [`RuleStore`]. Checks changes and tests records, for which it
 //! compiles only the rules involved.
 //!
-//! A *filter* excludes records from the rules that it names. A *source* is a named set of added
-//! rules. The catalog never changes: a change yields the new content of the cluster's document,
-//! which the caller commits.
+//! A *source* is a named set of added rules. The catalog never changes: a change yields the new
+//! content of the cluster's document, which the caller commits.
 
 use super::documents::{key, normalize, split};
 use super::explanation::{MatchSummary, Mismatch};

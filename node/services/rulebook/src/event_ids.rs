@@ -1,8 +1,6 @@
 //! Finds the Windows event IDs without which a rule cannot match.
 //!
-//! A Sigma rule has named *selections* of field tests, and *conditions* that combine them, as in
-//! `selection and not filter` or `1 of selection_*`. Whatever is not a plain test of `EventID`,
-//! including a negation, is assumed to match any ID.
+//! Whatever is not a plain test of `EventID`, including a negation, is assumed to match any ID.
 
 use rsigma_parser::{ConditionExpr, Detection, DetectionItem, Detections, Quantifier, SigmaValue};
 use std::collections::BTreeSet;

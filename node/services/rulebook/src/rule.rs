@@ -1,7 +1,6 @@
 //! A rule's text and metadata. Reading them compiles nothing.
 //!
-//! A *correlation* is a Sigma rule that counts or combines the matches of other rules. A *document*
-//! is one part of a YAML file, between `---` lines.
+//! A *document* is one part of a YAML file, between `---` lines.
 
 use super::documents::{key, normalize, revision};
 use super::event_ids::{EventIds, required_by};

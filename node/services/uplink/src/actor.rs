@@ -199,7 +199,6 @@ impl UplinkActor {
                 self.outbox.mark_delivered(&sent, clock.now());
                 return Ok(queued > 0);
             }
-            // A deliberate bug, enabled only to prove that the simulations detect it.
             Err(_) if is_live(Mutant::UplinkForgetsFailures) => {
                 self.outbox.mark_delivered(&sent, clock.now());
             }

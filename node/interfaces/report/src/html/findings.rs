@@ -1,7 +1,5 @@
 //! The findings section, with the evidence for each finding: detector votes, feature contributions,
 //! the raw record and model versions.
-//!
-//! A detector's *ballot* is its score, or the reason why it has none.
 
 use super::Column::{Left, Right};
 use super::incidents::{anchor, technique};

@@ -1,7 +1,6 @@
 //! The report's tables: top entities, ground truth, sources and run details.
 //!
-//! *Ground truth* is the labels that a test data set gives its records. A record is *quarantined*
-//! if it is malformed, and an event is *shed* if it is dropped under overload.
+//! *Ground truth* is the labels that a test data set gives its records.
 
 use super::Column::{Left, Right};
 use super::{plots, table_head};

@@ -1,8 +1,7 @@
 //! The actor details panel: mailbox statistics, reported state, failures and commands.
 //!
 //! An actor has a path such as `node/detection/shard[0]`. It is *restartable* if its supervisor can
-//! restart it while the node keeps running, and *stoppable* if the node can do without it. A
-//! *suspended* actor queues its messages.
+//! restart it while the node keeps running, and *stoppable* if the node can do without it.
 
 use super::{NodeActor, diagnose, display_path};
 use crate::PageRequest;

@@ -74,7 +74,6 @@ pub fn hosts_query(names: &[impl AsRef<str>]) -> String {
 
 /// Returns the URL of an entity's events shortly before, during and after a period.
 pub fn surroundings_url(entity: &Entity, from: Timestamp, to: Timestamp) -> String {
-    // A crowd is an entity that stands for many sources, so search for their common target.
     let query = match (entity, entity.crowd_target()) {
         (_, Some(target)) => host_query(&target.to_string()),
         (Entity::Host(host), _) if !entity.is_crowd() => host_query(&host.to_string()),

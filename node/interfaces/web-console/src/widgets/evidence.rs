@@ -1,7 +1,4 @@
 //! Renders the explanation of a verdict: model votes, matched rules and distinguishing features.
-//!
-//! A *contribution* is one feature's share of a score, with its value in the event and its
-//! *baseline*: the 5th, 50th and 95th percentile among benign events.
 
 use crate::widgets::{bar, severity_tag, url_encode};
 use domain::{Ballot, Contribution, Example, RuleHit};
@@ -32,8 +29,7 @@ fn feature_name(feature: &str) -> String {
     visible(&(first + letters.as_str()))
 }
 
-/// Formats a tail as a rarity, such as "1 in 1,000" for 3. The tail is the negative decimal
-/// logarithm of the share of benign events that score as high.
+/// Formats a tail as a rarity, such as "1 in 1,000" for 3.
 fn rarity(tail: f32) -> String {
     let one_in = odds(tail);
     // Round to two significant digits.

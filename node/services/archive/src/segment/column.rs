@@ -1,7 +1,6 @@
 //! Decodes one column of a row group: as a whole, or only the pages that hold certain rows.
 //!
-//! Parquet stores a *definition level* for each row, which is 0 for a null, and the values of the
-//! other rows. Most columns store those as indexes into a *dictionary*, which is their first page.
+//! Most columns store those as indexes into a *dictionary*, which is their first page.
 
 use super::runs::runs;
 use super::write::wrong_type;

@@ -5,8 +5,8 @@
 //! fetches their verdicts locally or from peers, and updates its models. The result depends neither
 //! on where a finding was classified nor on which nodes were down.
 //!
-//! A *label* is a classification together with the finding's stored verdicts, its *examples*. All
-//! labels are applied anew to the *base* bundle, the models as trained, whenever either changes.
+//! All labels are applied anew to the *base* bundle, the models as trained, whenever either
+//! changes.
 
 use crate::analytics::examples::EXAMPLES_TIMEOUT;
 use crate::protocol::lane::call;

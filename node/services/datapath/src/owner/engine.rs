@@ -1,9 +1,7 @@
 //! The detection engine of a cluster node. It admits jobs one at a time and dispatches their events
 //! to the shards. The verdict writer reports when their verdicts are durable.
 //!
-//! A *share* is one source's events in a request, and becomes one *job*. A *barrier* has all jobs
-//! before it committed. The ledger records the analyzed ranges of each source by *slice*, which
-//! names the subset of its events that one owner gets.
+//! A *barrier* has all jobs before it committed.
 //!
 //! A request's *target* is the site of its events. A node *claims* a workload by loading its entity
 //! state, and admits its events only afterwards.

@@ -5,8 +5,7 @@
 //! of those logons.
 //!
 //! It is a workload with one owner like any site, but receives no logs. It exists because an attack
-//! on one account may be spread over sites that each see too little of it. A *share* is one
-//! source's events in a message.
+//! on one account may be spread over sites that each see too little of it.
 
 use crate::limits::{IDENTITY_BACKOFF, IDENTITY_TIMEOUT, RETRY_DELAY};
 use crate::owner::merge::merge_by_time;

@@ -1,12 +1,8 @@
 //! Handles the messages that reach the owner of a site.
 //!
-//! A *layout* spreads a site's events over the site itself, at index 0, and its *divisions*. The
-//! ledger records the analyzed ranges of each source by *slice*, which identifies one such part.
-//!
-//! A *share* is one source's events in a message. Before the engine analyzes them, the owner drops
-//! those that other nodes have analyzed, and adds to logons their counts across all sites. The site
-//! records each range after its divisions, in the slice `WHOLE_SOURCE`. If none of the events were
-//! its own, it gets a *mark* instead: a range without events.
+//! Before the engine analyzes them, the owner drops those that other nodes have analyzed, and adds
+//! to logons their counts across all sites. The site records each range after its divisions, in the
+//! slice `WHOLE_SOURCE`.
 
 use crate::owner::engine::{Admission, Engine, source_range};
 use crate::owner::identity::IdentitySite;

@@ -1,6 +1,4 @@
 //! Calls and responses on the data lane. Their errors are only shown, so they are text.
-//!
-//! The *data lane* is the connection between two nodes that carries event batches and checkpoints.
 
 use crate::protocol::message::{DataRequest, DataResponse, decode_response, encode};
 use cluster::topology::Peer;

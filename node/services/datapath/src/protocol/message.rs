@@ -1,7 +1,4 @@
 //! The data lane's requests and responses. A payload may follow a request ([`cluster::framing`]).
-//!
-//! The data lane is the part of the transport that carries events. A *workload* is a unit of
-//! ownership, such as a site, and the *ledger* records which ranges of each source have verdicts.
 
 mod copies;
 pub(crate) mod events;

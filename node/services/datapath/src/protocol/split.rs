@@ -1,7 +1,7 @@
 //! Splits a source's batches by destination, and into messages.
 //!
 //! A *portion* is the events of one batch that go to one node, and a *part* is a range of the
-//! source that fits into one message. *Weight* is the approximate memory of parsed events.
+//! source that fits into one message.
 
 use crate::limits::{MAX_MESSAGE_BYTES, MAX_MESSAGE_WEIGHT, MAX_PART_EVENTS, PART_BYTES};
 use archive::PositionedBatch;

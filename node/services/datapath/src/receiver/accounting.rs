@@ -1,8 +1,7 @@
 //! Accounts for every record that a node receives, per source: it is analyzed, or rejected for a
 //! reason. The counts feed `/metrics`, the warnings of `cluster status` and the node's log.
 //!
-//! A *program* is the software that wrote a record, such as `linux sshd`. A *relay* is a proxy
-//! through which web requests came; an undeclared one hides the clients, and so gets a warning.
+//! A *program* is the software that wrote a record, such as `linux sshd`.
 
 mod activity;
 mod arrivals;

@@ -5,8 +5,7 @@
 //! state between requests, and losing it costs nothing but time.
 //!
 //! An *append* is a request with the next bytes of a source. Its *durability* says on how many
-//! nodes the verdicts must be stored before the acknowledgement. A *portion* is the events of one
-//! batch that go to one owner, and a *share* is an owned copy of a source's portions.
+//! nodes the verdicts must be stored before the acknowledgement.
 //!
 //! A sender may have an unordered file analyzed as a *sorted stream* of events. A *mark* then
 //! enters that range of the file in the ledger, so that it is not analyzed a second time.

@@ -1,7 +1,7 @@
 //! Replicates the findings' filings to all nodes.
 //!
-//! A *filing* holds the names by which a finding is grouped and searched. One may instead hold a
-//! weak *signal*, which adds to an entity's risk without a finding and is kept while it is recent.
+//! One may instead hold a weak *signal*, which adds to an entity's risk without a finding and is
+//! kept while it is recent.
 //!
 //! A node sends the filings that its analysis changed to each peer. Anti-entropy repairs the rest:
 //! a node whose filings have changed sends its digests, and then the buckets that differ.

@@ -11,16 +11,14 @@
 //! [slice](crate::recovery::ledger) instead. A verdict that a known counter of either kind
 //! covers is not counted again.
 //!
-//! A *part* is a site (index 0) or one of its divisions. A *tenure* is a range in which one process
-//! has analyzed all events of its part. A counter's `segment` is its key within the source.
+//! A counter's `segment` is its key within the source.
 //!
 //! This module has no state: one job's records are merged before the next job's are built. They are
 //! durable before the ledger marks their events as analyzed. A node that crashes in between
 //! analyzes the events again and adds nothing.
 //!
 //! For example, an owner has counted 5 verdicts in 0..100 and 2 in 100..150 when it fails. Its
-//! successor gets the last request again, and counts 3 in 100..180. The total is 8, not 10. A *job*
-//! is one source's events from one request, and a *slice* is a fixed subset of the entities.
+//! successor gets the last request again, and counts 3 in 100..180. The total is 8, not 10.
 
 use crate::limits::MAX_RECORDS_PER_HIT_LIST;
 use crate::protocol::sorted::count_unit;

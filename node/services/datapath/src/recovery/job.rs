@@ -1,7 +1,4 @@
 //! The unit of work that the engine hands to the verdict writer.
-//!
-//! A *slice* names the subset of a source's events that one owner gets. A *layout* is the way in
-//! which a site's events are spread over the site and its divisions.
 
 use crate::protocol::message::{CopiedLog, DataResponse, Durability, SiteTarget, VerdictCopies};
 use crate::recovery::finding_counts::CountScope;

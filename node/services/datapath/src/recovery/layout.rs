@@ -1,15 +1,8 @@
 //! The way in which a site's events are divided among the site and its divisions.
 //!
-//! A *division* takes the events of some of the site's networks. The site and each division are the
-//! layout's *parts*, and the site has the index 0.
-//!
 //! A request can be analyzed in part and then be retried after the divisions have changed. Each
 //! layout therefore has its own [slices](crate::recovery::ledger), so that a ledger entry describes
 //! the same events forever, and the owners in the next layout can tell which events remain.
-//!
-//! The *ledger* records how far each source has been analyzed, separately for each *slice*: a
-//! number that stands for the events of one part. A *register* is a small value that is replicated
-//! to a majority of the nodes.
 
 use crate::recovery::registers::{self, Registers, WaitFor};
 use actors::ports::Clock;

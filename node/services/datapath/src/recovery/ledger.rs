@@ -9,9 +9,7 @@
 //! - the workload of a division that a sender has named itself;
 //! - the [entity's slice](entity_slice) in entries that were stored before there were sites.
 //!
-//! A *division* takes the events of some of a site's networks. A *job* is one source's events from
-//! one request, and a *receipt* is the result of one of its batches. The store keeps the latest
-//! entries of each key, and *folds* older ones into a single sum.
+//! The store keeps the latest entries of each key, and *folds* older ones into a single sum.
 
 pub use crate::recovery::layout::WHOLE_SOURCE;
 

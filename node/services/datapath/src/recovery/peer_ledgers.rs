@@ -7,12 +7,8 @@
 //! unknown; its events are analyzed again, and their findings are
 //! [recounted](crate::recovery::recount) if necessary.
 //!
-//! A ledger holds the offset up to which a source is analyzed for each *slice*, the subset of its
-//! events that one owner gets. A *division* takes the events of some of a site's networks.
-//!
-//! A *layout* is one way of dividing a site. The site records a range only after its divisions
-//! have, so its slice, `WHOLE_SOURCE`, covers all events. *Durability* says on how many nodes
-//! verdicts must be stored. Events whose verdicts are on too few nodes are not skipped.
+//! The site records a range only after its divisions have, so its slice, `WHOLE_SOURCE`, covers all
+//! events. Events whose verdicts are on too few nodes are not skipped.
 
 use crate::limits::{LEDGER_QUERY_TIMEOUT, MAX_TRACKED_SOURCES, REPLICATION_TIMEOUT};
 use crate::protocol::lane::call;

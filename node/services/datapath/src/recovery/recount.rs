@@ -8,8 +8,7 @@
 //! ID gathers them, and adds the size of their union to the finding. That needs no lease, because a
 //! union only grows and the greater recount wins.
 //!
-//! A site may be divided into *parts* with an owner each, and a *layout* is one such division. A
-//! *hit list* holds the offsets that one part has counted for a finding.
+//! A *hit list* holds the offsets that one part has counted for a finding.
 
 use crate::limits::{
     MAX_HIT_LISTS_PER_PAGE, RECOUNT_INTERVAL, RECOUNT_RETRY_INTERVAL, REPLICATION_TIMEOUT,
@@ -225,9 +224,8 @@ fn count_distinct(lists: Vec<HitList>, overlap: &Overlap) -> Option<u64> {
         return None;
     }
 
-    // A layout is one way of dividing a site into parts. One record may hold events for several
-    // parts, whose counts add up. Different layouts have counted the same events, so the greatest
-    // sum applies.
+    // One record may hold events for several parts, whose counts add up. Different layouts have
+    // counted the same events, so the greatest sum applies.
     let verdicts_of =
         |record: &[Hit]| record.chunk_by(|a, b| a.part.layout == b.part.layout).map(sum).max();
     let records = hits[..index_of(overlap.end)].chunk_by(|a, b| a.offset == b.offset);

@@ -5,8 +5,7 @@
 //! register: a write goes to all nodes and completes when a majority has it on disk, and a read
 //! takes the newest value among a majority.
 //!
-//! In a region that is cut off from the quorum (*detached*), a majority of the region suffices. A
-//! request that is retried on the other side of the cut is then not recognized.
+//! A request that is retried on the other side of the cut is then not recognized.
 
 use crate::limits::REPLICATION_TIMEOUT;
 use crate::protocol::lane::call_encoded;

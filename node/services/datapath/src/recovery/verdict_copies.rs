@@ -1,7 +1,6 @@
 //! Reads and stores the results of analysis on behalf of other nodes.
 //!
-//! *Copies* consist of findings, and of entries of the *ledger*, which lists the analyzed byte
-//! ranges of each source. A node with both can take over without counting those events again.
+//! A node with both can take over without counting those events again.
 
 use crate::protocol::lane::respond;
 use crate::protocol::message::{DataResponse, Durability, VerdictCopies};

@@ -1,9 +1,8 @@
 //! Persists the results of analysis: findings, examples and the
 //! [`ledger`](crate::recovery::ledger).
 //!
-//! A *job* is one source's events from one request. A *record* is the output of detection for all
-//! jobs up to some number, with one *receipt* per batch. A *hit* is a verdict that a finding
-//! counts.
+//! A *record* is the output of detection for all jobs up to some number, with one *receipt* per
+//! batch. A *hit* is a verdict that a finding counts.
 //!
 //! A record is stored in three steps. First come the offsets of its hits, from which a finding can
 //! be recounted if two owners have analyzed the same range. Then come the findings, and last the

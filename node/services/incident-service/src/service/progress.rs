@@ -1,8 +1,5 @@
 //! Tells whether a node has filed all of its findings, and whether it holds the same incidents as
 //! another node.
-//!
-//! To *file* a finding is to assign it to an incident. A *signal* is a model score too weak for a
-//! finding, which is kept in a filing for a limited time.
 
 use super::IncidentService;
 use cluster::replication::Replication;

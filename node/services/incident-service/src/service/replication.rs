@@ -4,9 +4,7 @@
 //! a peer, and then the buckets in which they differ. A peer that may have missed a message is
 //! repaired in the next round, and the others take turns.
 //!
-//! *Records* are the stored facts about incidents, and a *bucket* is a group of them with one
-//! digest. A record is *obsolete* if its finding or incident is gone, and a *sweep* removes such
-//! records.
+//! A record is *obsolete* if its finding or incident is gone, and a *sweep* removes such records.
 
 use super::IncidentService;
 use crate::limits::{

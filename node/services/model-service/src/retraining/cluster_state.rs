@@ -1,8 +1,7 @@
 //! The retraining state in the control log. It is stored as JSON in flags, which nodes of every
 //! release can apply and retain.
 //!
-//! A *flag* is a named text in the control log, and a *cycle* is one attempt to train a better
-//! bundle. The latest cycles are kept in a ring of flags, whose positions are the *slots*.
+//! The latest cycles are kept in a ring of flags, whose positions are the *slots*.
 
 use coordination::control_log::{BundleRecord, BundleStage, Command, ControlLog};
 use coordination::flags::Flag;

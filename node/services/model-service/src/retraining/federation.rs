@@ -1,9 +1,8 @@
 //! The RPC side of [`learning::federation`]. One node answers for each region, from the samples of
 //! the nodes in that region. It keeps no state between requests, so any of them can.
 //!
-//! In *federated* training, the sampled events never leave their region. The *coordinator* is the
-//! node that runs the training cycle. It asks each region for results computed from them, one event
-//! class at a time.
+//! The *coordinator* is the node that runs the training cycle. It asks each region for results
+//! computed from them, one event class at a time.
 
 use super::cluster_state::LearningState;
 use super::{Retraining, RetrainingDeps};

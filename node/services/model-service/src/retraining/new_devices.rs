@@ -1,7 +1,5 @@
 //! Tracks devices absent from the training data, in a rolling window of one to two days.
 //! A node runs indefinitely, so it cannot collect them for one report at the end.
-//!
-//! A *digest* here is detection's summary of the activity of such devices.
 
 use detection::tally::{NewDevice, NewDeviceDigest};
 use domain::EntityId;

@@ -33,7 +33,7 @@ pub fn score(
 
         let verdicts = pipeline.process(Arc::clone(&batch), Some(Arc::clone(bundle))).verdicts;
         for (event, verdict) in batch.events.iter().zip(verdicts) {
-            // A tail is a detector's calibrated score. `None` leaves out the labelled detector.
+            // `None` leaves out the labelled detector.
             let votes = tails(&verdict.votes, None).voters.into_iter();
             scores.push(EventScore {
                 line: event.position.line,

@@ -2,7 +2,7 @@
 //! indicators. Notification channels and responses are configured in the same way.
 //!
 //! The control log has each document's name and hash, nodes copy its compressed content from each
-//! other as a blob, and each unpacks it into a file. A *private* document holds secrets.
+//! other as a blob, and each unpacks it into a file.
 
 use super::blobs::BlobPeer;
 use super::limits::MAX_BUNDLE_BYTES;

@@ -1,7 +1,5 @@
 //! Serves the added parsers to senders. A sender parses unsorted logs itself, so it must apply the
 //! same masks as the nodes, although its role may read nothing else.
-//!
-//! A *mask* is a parser's rule for hiding sensitive values in a record.
 
 use super::Rollout;
 use cluster::BoxFuture;

@@ -4,8 +4,7 @@
 //! sender's entry names itself as its sender. `min_secs` is always the shortest pause that can
 //! count as silence.
 //!
-//! An *arrival* is a delivery of records. A source's *rhythm* is learned from the pauses between
-//! its arrivals, and an *outage* is a period in which it is silent.
+//! An *arrival* is a delivery of records.
 
 use super::windows_hosts::WindowsHosts;
 use datapath::receiver::accounting::{

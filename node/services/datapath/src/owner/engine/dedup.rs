@@ -1,13 +1,9 @@
 //! Deduplicates events that a sender retries after a lost response, and records that a source
 //! delivers twice.
 //!
-//! The ledger records how far each source is analyzed, by *slice*: the subset of its events that
-//! one owner gets. A *layout* divides a site into *parts*, each with an owner. A *tenure* is a
-//! range of a source in which this process has analyzed all events of its part.
-//!
 //! Findings count their verdicts by range, so that two owners who analyze the same range do not
 //! count it twice. A range that contains another replaces it, so an owner may only report ranges
-//! within its tenure. A `Mutant` is a deliberate bug that only tests switch on.
+//! within its tenure.
 
 use super::sources::Tenure;
 use super::{DispatchLoop, Error};

@@ -7,8 +7,7 @@
 //!
 //! *Entity state* is what detection has learned about hosts and accounts. It lives in the shards,
 //! in the windows, in the dispatcher (*cross-shard* state, which several entities change) and in
-//! the *identity site*, which counts logons across all sites. A *checkpoint* is its stored copy. An
-//! *erasure* deletes the data of a *subject*, a person or host.
+//! the *identity site*, which counts logons across all sites.
 
 use super::{DispatchLoop, Error};
 use crate::limits::{FETCH_TIMEOUT, RESTORE_BATCH_SIZE};

@@ -1,8 +1,6 @@
 //! Tracks the sources seen by a node and their dispatch offsets.
 //!
-//! To *dispatch* events is to pass them to detection. A *job* is one source's events from one
-//! request, and jobs are numbered in order. A *slice* is the subset of a source's events that one
-//! owner gets.
+//! To *dispatch* events is to pass them to detection.
 
 use coordination::findings::SitePart;
 use domain::{SourceId, Text};

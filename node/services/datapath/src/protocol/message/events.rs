@@ -25,7 +25,7 @@ struct BatchHeader {
     length: u32,
 }
 
-/// Appends each portion as one batch. A portion is the events of a batch that go to one owner.
+/// Appends each portion as one batch.
 pub fn write(portions: &[Portion<'_>], out: &mut Vec<u8>) -> Result<(), codec::Error> {
     for portion in portions {
         let mut origins: Vec<&Origin> = Vec::new();

@@ -1,12 +1,4 @@
 //! Routes events to the owner of their site, and of its divisions if it has any.
-//!
-//! A *division* takes the events of some of a site's networks, and the *layout* lists them all. A
-//! *mark* records a range as analyzed in an owner's ledger without sending any events.
-//!
-//! The *ledger* lists the analyzed byte ranges of each source, so that retries are recognized. A
-//! *route* names the owner of the site or of one division, and a *portion* is the events of one
-//! batch that take the same route. The *identity site* counts logons across all sites. A `Mutant`
-//! is a deliberate bug that only tests switch on.
 
 use super::copies::{Matches, Sharing};
 use super::{AnalyzedBy, Ingest, OwnerMessage, PortionsBySource};

@@ -2,8 +2,7 @@
 //!
 //! Only the receiving node has all events of a request in their order. It gives every part *copies*
 //! of the other parts' logons and *news*: events that change a statistic of the whole site, such as
-//! a host's first contact with a server in several hours. The parent site also gets the events for
-//! which its divisions have *passed* a match to its correlations.
+//! a host's first contact with a server in several hours.
 
 use super::by_site::SourceRange;
 use crate::limits::MAX_SHARED_NEWS;

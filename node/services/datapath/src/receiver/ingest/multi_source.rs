@@ -4,8 +4,7 @@
 //! The request is acknowledged in full or not at all. If it is refused, the sender retries each
 //! source separately.
 //!
-//! The payload is the concatenation of one *section* per source. An event's *weight* is its
-//! estimated size after decoding.
+//! The payload is the concatenation of one *section* per source.
 
 use super::by_site::SourceRange;
 use super::{Decoded, Ingest, acknowledged, check_names, ingest_span};
