@@ -3,7 +3,7 @@
 //! ractor's mailboxes are unbounded and do not expose their depth. An [`Inbox`] counts the messages
 //! it sends. A [`CreditedRef`] also requires a credit per message, which is returned when the
 //! message is handled or lost with its actor. Both remain valid when a supervisor restarts the
-//! actor. Credit accounting is in `flow_control::credits`, and load shedding is left to the sender.
+//! actor. Load shedding is left to the sender.
 //!
 //! While an operator has suspended an actor, its messages wait in the inbox's own buffer.
 
@@ -12,13 +12,14 @@ mod credited;
 pub use credited::{Credit, CreditedRef};
 
 use domain::lock;
+use domain::mutants::{Mutant, is_live};
 use prometheus_client::metrics::histogram::Histogram;
 use ractor::{ActorRef, ActorStatus};
 use serde::Serialize;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
-use tokio::sync::{oneshot, watch};
+use tokio::sync::{OwnedSemaphorePermit, oneshot, watch};
 use tokio::time::Instant;
 
 /// A failed send, which returns the message to the sender.
@@ -80,13 +81,16 @@ impl<M> Envelope<M> {
 #[derive(Debug)]
 pub struct MessageGuard {
     counters: Arc<MailboxCounters>,
-    credit: Option<credited::Permit>,
+    credit: Option<OwnedSemaphorePermit>,
     /// `None` while the message is queued. One that is dropped unopened counts as lost.
     opened_at: Option<Instant>,
 }
 
 impl Drop for MessageGuard {
     fn drop(&mut self) {
+        if is_live(Mutant::RoomLeaks) && self.counters.sent.load(Relaxed).is_multiple_of(100) {
+            std::mem::forget(self.credit.take());
+        }
         self.counters.depth.fetch_sub(1, Relaxed);
         match self.opened_at {
             Some(at) => self.counters.busy.fetch_add(at.elapsed().as_nanos() as u64, Relaxed),
@@ -108,7 +112,7 @@ struct MailboxCounters {
 }
 
 impl MailboxCounters {
-    fn enqueue(self: &Arc<Self>, credit: Option<credited::Permit>) -> MessageGuard {
+    fn enqueue(self: &Arc<Self>, credit: Option<OwnedSemaphorePermit>) -> MessageGuard {
         let depth = self.depth.fetch_add(1, Relaxed) + 1;
         self.high_water.fetch_max(depth, Relaxed);
         MessageGuard { counters: Arc::clone(self), credit, opened_at: None }
@@ -301,8 +305,8 @@ impl<M: Send + 'static> Inbox<M> {
     fn send_with(
         &self,
         message: M,
-        credit: Option<credited::Permit>,
-    ) -> Result<(), (M, Option<credited::Permit>)> {
+        credit: Option<OwnedSemaphorePermit>,
+    ) -> Result<(), (M, Option<OwnedSemaphorePermit>)> {
         let mut held = lock(&self.held);
         let target = self.target.borrow();
         let Some(actor) = target.as_ref() else { return Err((message, credit)) };
@@ -310,7 +314,7 @@ impl<M: Send + 'static> Inbox<M> {
             return Err((message, credit));
         }
 
-        let guard = self.counters.enqueue(credit.map(credited::Permit::mark_sent));
+        let guard = self.counters.enqueue(credit);
         let envelope = Envelope { message, guard, sent_at: Instant::now() };
         if let Some(held) = &mut *held {
             self.counters.sent.fetch_add(1, Relaxed);
@@ -326,7 +330,7 @@ impl<M: Send + 'static> Inbox<M> {
             Err(ractor::MessagingErr::SendErr(envelope)) => {
                 // The sender gets the message back. Opening it keeps it from counting as lost.
                 let (message, mut guard) = envelope.open();
-                Err((message, guard.credit.take().map(credited::Permit::mark_unsent)))
+                Err((message, guard.credit.take()))
             }
             // The type is correct by construction, and a closed channel returns the message.
             Err(other) => unreachable!("a typed send failed with {other:?}"),

@@ -93,7 +93,8 @@ impl<T: Serialize, F: Fn() -> T> Serialize for LazyObservation<F> {
 }
 
 /// A published value and its age. The value is serialized only on demand.
-#[derive(Clone, Serialize)]
+#[derive(Clone, Serialize, derive_more::Debug)]
+#[debug("Observation({:?})", self.age)]
 pub struct Observation {
     pub age: Duration,
     #[serde(serialize_with = "serialize_erased")]
@@ -122,12 +123,6 @@ fn serialize_erased<S: serde::Serializer>(
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
     erased_serde::serialize(value.as_ref(), serializer)
-}
-
-impl std::fmt::Debug for Observation {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Observation").field("age", &self.age).finish_non_exhaustive()
-    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -218,16 +213,11 @@ impl Entry {
 }
 
 /// The actors of one node, by path.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, derive_more::Debug)]
+#[debug("Directory({} paths)", self.lock().len())]
 pub struct Directory {
     entries: Arc<Mutex<BTreeMap<String, Entry>>>,
     timings: Timings,
-}
-
-impl std::fmt::Debug for Directory {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "Directory({} paths)", self.lock().len())
-    }
 }
 
 impl Directory {

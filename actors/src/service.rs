@@ -14,7 +14,6 @@ use domain::lock;
 use flow_control::supervision::SupervisorPolicy;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::Serialize;
-use std::fmt;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::mpsc;
@@ -26,16 +25,11 @@ pub type ServiceLoop = BoxFuture<'static, Result<(), ActorProcessingErr>>;
 type LoopFactory = Arc<dyn Fn(&ChildContext) -> ServiceLoop + Send + Sync>;
 
 /// A named, reusable child specification. Cheap to clone.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Service({:?})", self.name)]
 pub struct Service {
     name: String,
     child: Arc<dyn Fn(&str) -> Child + Send + Sync>,
-}
-
-impl fmt::Debug for Service {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("Service").field(&self.name).finish()
-    }
 }
 
 impl Service {

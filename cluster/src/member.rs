@@ -122,6 +122,8 @@ pub enum Error {
 
 /// A running cluster member. It serves requests by itself, while its background work runs in its
 /// [`services`](Self::services). Stop it with [`Self::shutdown`].
+#[derive(derive_more::Debug)]
+#[debug("Member({:?})", self.inner.me)]
 pub struct Member {
     inner: Arc<Inner>,
     /// Only the default tenant's member has one.
@@ -131,7 +133,9 @@ pub struct Member {
 }
 
 /// The state of one tenant's member.
+#[derive(derive_more::Deref)]
 pub(crate) struct Inner {
+    #[deref(forward)]
     core: Arc<Core>,
     /// `None` for the default tenant.
     tenant: Option<Text>,
@@ -187,14 +191,6 @@ impl Core {
             }
             sleep(SHUTDOWN_POLL_INTERVAL).await;
         }
-    }
-}
-
-impl std::ops::Deref for Inner {
-    type Target = Core;
-
-    fn deref(&self) -> &Core {
-        &self.core
     }
 }
 
@@ -351,12 +347,6 @@ impl Member {
             drop(inner);
             core.shutdown().await
         })
-    }
-}
-
-impl std::fmt::Debug for Member {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Member").field(&self.inner.me).finish()
     }
 }
 

@@ -217,6 +217,8 @@ struct Counters {
 }
 
 /// One node's replica of the findings, with its persistence and gossip.
+#[derive(derive_more::Debug)]
+#[debug("Replication({:?})", self.replica)]
 pub struct Replication {
     name: String,
     replica: Replica,
@@ -392,12 +394,6 @@ impl Replication {
     /// Flushes pending changes and closes the database. Later writes fail.
     pub fn close(&self) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(self.writer.close())
-    }
-}
-
-impl std::fmt::Debug for Replication {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Replication").field("replica", &self.replica).finish_non_exhaustive()
     }
 }
 

@@ -53,6 +53,22 @@ pub trait Message: Sized + Send + Sync {
     fn decode(bytes: &[u8]) -> Result<Self, Error>;
 }
 
+/// Implements [`Message`] for types that are encoded by two functions of [`domain::codec`].
+#[macro_export]
+macro_rules! binary_messages {
+    ($($name:ty),+; $version:expr, $encode:path, $decode:path) => {$(
+        impl $crate::rpc::Message for $name {
+            fn encode(&self) -> Result<Vec<u8>, $crate::rpc::Error> {
+                $encode($version, self).map_err($crate::rpc::Error::malformed)
+            }
+
+            fn decode(bytes: &[u8]) -> Result<Self, $crate::rpc::Error> {
+                $decode($version, bytes).map_err($crate::rpc::Error::malformed)
+            }
+        }
+    )+};
+}
+
 /// Marks a [`Message`] that is encoded as JSON, because it shares its types with the HTTP API.
 pub trait JsonMessage: Serialize + DeserializeOwned + Send + Sync {}
 

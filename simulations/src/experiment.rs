@@ -23,6 +23,7 @@ pub use check::{
 };
 pub use fault::{Direction, FaultOptions, PartitionShape, Trigger};
 pub use kind::FaultKind;
+use smart_default::SmartDefault;
 pub use stop::{Limit, StopConditions};
 pub(crate) use stop::{host_available_memory, parse_proc_bytes};
 pub use target::{Role, Target};
@@ -72,17 +73,13 @@ pub enum WorldKind {
 }
 
 /// A range of seeds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 #[serde(deny_unknown_fields)]
 pub struct SeedRange {
+    #[default(1)]
     pub from: u64,
+    #[default(10)]
     pub count: u64,
-}
-
-impl Default for SeedRange {
-    fn default() -> Self {
-        Self { from: 1, count: 10 }
-    }
 }
 
 /// Swarm testing options: faults are chosen at random for each seed.
@@ -131,12 +128,14 @@ pub enum FaultFamily {
 }
 
 /// The reports to write in addition to the verdict.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct ReportConfig {
     /// Write an HTML report for each run that did not pass, and for the first that did.
+    #[default(true)]
     pub html: bool,
     /// Write the same reports as replayable JSON.
+    #[default(true)]
     pub json: bool,
     /// Additional artifacts for failed runs.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
@@ -151,12 +150,6 @@ pub enum OnFail {
     Shrink,
     /// The full journal, one event per line.
     Trace,
-}
-
-impl Default for ReportConfig {
-    fn default() -> Self {
-        Self { html: true, json: true, on_fail: BTreeSet::new() }
-    }
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

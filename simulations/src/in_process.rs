@@ -51,7 +51,6 @@ use environment::{SetupError, SharedEnv};
 use host::{ClientHost, Host};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
-use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
 
 const POLL_INTERVAL: Micros = 20 * MILLI;
@@ -279,9 +278,9 @@ impl InProcessWorld {
             self.running_hosts().count() == self.hosts.len();
         self.poll_failed_actors();
 
-        let installed = std::mem::take(&mut lock(&self.env.observer).installed);
-        for node in installed {
-            self.on_trigger(Trigger::Snapshot, node);
+        let triggers = std::mem::take(&mut lock(&self.env.observer).triggers);
+        for (trigger, node) in triggers {
+            self.on_trigger(trigger, node);
         }
     }
 
@@ -427,14 +426,13 @@ impl InProcessWorld {
     }
 
     fn start_clients(&mut self, findings: Vec<domain::FindingId>) {
-        // `burst` is a percentage, so the clients start at their configured rate.
         let context = Arc::new(ClientContext {
             plan: Arc::clone(&self.env.plan),
             observer: Arc::clone(&self.env.observer),
             transport: Arc::clone(&self.clients.transport),
             findings,
             views: Mutex::new(vec![None; self.hosts.len()]),
-            burst: AtomicU64::new(100),
+            burst: Mutex::new(1.0),
         });
         self.client_context = Some(Arc::clone(&context));
         self.poll_nodes();

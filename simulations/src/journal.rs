@@ -10,7 +10,7 @@ mod verdict;
 
 pub use playbook::{PlaybookAction, PlaybookEvent};
 pub use probe::{Probe, Resources, Service};
-pub use verdict::{Decider, GroundTruth, VerdictRecord};
+pub use verdict::{GroundTruth, VerdictRecord};
 
 use crate::plan::Micros;
 use coordination::clock::Stamp;
@@ -29,11 +29,12 @@ pub enum Operation {
         value: u64,
     },
     /// Reads a key. The result must reflect every previously acknowledged command.
-    Read { key: u32 },
+    Read {
+        key: u32,
+    },
     /// Replaces the active bundle if the epoch is as expected.
     Activate,
     /// Ingests a range of a source's events.
-    #[serde(rename = "judge")]
     Ingest {
         source: u32,
         /// The offset before the first event.
@@ -41,9 +42,7 @@ pub enum Operation {
         /// The offset after the last event.
         end: u64,
     },
-    #[serde(rename = "handle")]
     Triage {
-        #[serde(rename = "threat")]
         finding: FindingId,
         closes: bool,
     },
@@ -62,14 +61,11 @@ pub enum OperationResult {
         value: Option<u64>,
     },
     /// The verdicts have the requested durability.
-    #[serde(rename = "judged")]
     Ingested,
     /// The triage update is durable on the node.
-    #[serde(rename = "handled")]
     Triaged {
         stamp: Stamp,
         /// Whether the update was the finding's latest immediately after the write.
-        #[serde(rename = "stands")]
         is_latest: bool,
         node: usize,
     },
@@ -117,26 +113,20 @@ pub enum JournalEvent {
     Paused,
     Resumed,
     /// A node lost its disk and has a new identity.
-    #[serde(rename = "reborn")]
     DiskReplaced,
     /// A node garbage-collected a closed finding whose latest triage update had this stamp.
     Collected(FindingId, Stamp),
     /// An unauthenticated peer sent a request to a node.
-    #[serde(rename = "knocked")]
     Intrusion {
         /// The kind of invalid credential.
-        #[serde(rename = "way")]
         credential: &'static str,
-        #[serde(rename = "entered")]
         served: bool,
     },
     /// A corrupted log was fully acknowledged.
     Damaged {
         records: u64,
         whole: u64,
-        #[serde(rename = "judged")]
         scored: u64,
-        #[serde(rename = "aside")]
         quarantined: u64,
     },
     /// A region started using this bundle version, which flags every event as an attack.
@@ -182,16 +172,12 @@ pub enum JournalEvent {
     Acts {
         workloads: u32,
     },
-    #[serde(rename = "asked")]
     Invoked {
         op: u64,
-        #[serde(rename = "ask")]
         operation: Operation,
     },
-    #[serde(rename = "answered")]
     Completed {
         op: u64,
-        #[serde(rename = "done")]
         result: OperationResult,
     },
     /// A node started an external effect immediately after checking its lease.
@@ -209,7 +195,6 @@ pub enum JournalEvent {
     /// A queue's high-water mark and limit.
     Queue {
         name: &'static str,
-        #[serde(rename = "most")]
         peak: u64,
         limit: u64,
     },
@@ -217,7 +202,6 @@ pub enum JournalEvent {
         path: String,
     },
     /// The ensemble gave up a detector, which then replied.
-    #[serde(rename = "former_answer")]
     StaleReply {
         used: bool,
     },
@@ -225,17 +209,13 @@ pub enum JournalEvent {
         path: String,
     },
     /// A digest of a node's findings, with its GC floor and finding count.
-    #[serde(rename = "knows")]
     FindingsDigest {
         digest: u64,
         floor: Option<i64>,
-        #[serde(rename = "threats")]
         findings: u64,
     },
     /// Final state: a finding's latest triage stamp on a node.
-    #[serde(rename = "word")]
     LatestTriage {
-        #[serde(rename = "threat")]
         finding: FindingId,
         stamp: Stamp,
     },
@@ -281,7 +261,6 @@ pub enum JournalEvent {
         end: u64,
     },
     /// Final state: a range of a source's verdicts stored on a node's disk.
-    #[serde(rename = "kept")]
     StoredVerdicts {
         workload: u32,
         source: u32,
@@ -295,7 +274,6 @@ pub enum JournalEvent {
     /// An event in the playbook run with this number.
     Response(u64, PlaybookEvent),
     /// A reason why the run is inconclusive, detected while it was running.
-    #[serde(rename = "doubt")]
     Inconclusive(String),
     /// A coverage goal was reached.
     Sometimes(&'static str),

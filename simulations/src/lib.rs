@@ -12,6 +12,7 @@
 
 mod analyst;
 pub mod campaign;
+mod client;
 mod committed;
 mod damaged_logs;
 pub mod experiment;

@@ -5,7 +5,7 @@
 //! Different bits of one such number (`drawn`) decide independent choices.
 
 use crate::committed::KEY_PREFIX;
-use crate::journal::{GroundTruth, Operation, OperationResult};
+use crate::journal::GroundTruth;
 use crate::plan::{Micros, Plan, PlannedWorkload, SECOND, unit};
 use cluster::control::{ControlRequest, ControlResponse, RefusalKind, call_leader};
 use cluster::transport::Transport;
@@ -35,36 +35,7 @@ pub const EVENT_STREAM: u64 = 52;
 const NODE_STREAM: u64 = 53;
 const HOST_STREAM: u64 = 54;
 
-/// The result of one attempt at an operation.
-pub enum AttemptResult {
-    Done(OperationResult),
-    /// The operation had no effect and can be retried.
-    Retry,
-    /// The operation may have taken effect.
-    Unknown,
-}
-
-impl AttemptResult {
-    /// Interprets the response to a control log read or write.
-    pub fn from_response(response: &ControlResponse, operation: &Operation) -> Self {
-        match (response, operation) {
-            (ControlResponse::Reply(reply), _) => Self::Done(match reply.rejection() {
-                Some(_) => OperationResult::Refused,
-                // The reply has no log index. The checker takes it from the applied entries.
-                None => OperationResult::At { index: 0, value: None },
-            }),
-            (ControlResponse::Flags { applied: index, flags }, Operation::Read { key }) => {
-                let value =
-                    flags.get(&format!("{KEY_PREFIX}{key}")).and_then(|text| text.parse().ok());
-                Self::Done(OperationResult::At { index: *index, value })
-            }
-            (ControlResponse::Flags { .. } | ControlResponse::Elsewhere { .. }, _) => Self::Retry,
-            _ => Self::Unknown,
-        }
-    }
-}
-
-/// Returns the ID of a client's `number`-th operation, which is also the value that it writes.
+/// Returns an ID that is unique among all operations of a run.
 pub fn operation_id(client: usize, number: u32) -> u64 {
     (client as u64) << 32 | u64::from(number)
 }

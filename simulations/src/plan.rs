@@ -57,8 +57,8 @@ pub struct PlannedWorkload {
 }
 
 /// The start condition of a fault.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "StoredFaultStart", into = "StoredFaultStart")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum FaultStart {
     At(Micros),
     /// A delay after the start of the fault with this index.
@@ -72,42 +72,6 @@ pub enum FaultStart {
         delay: Micros,
         times: u32,
     },
-}
-
-/// The form of a [`FaultStart`] in replayable reports, such as `{"on": ["leader", 0, 1]}`.
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum StoredFaultStart {
-    At(Micros),
-    After(usize, Micros),
-    On(Trigger, Micros, u32),
-}
-
-/// The short form, which `watchfire simulate shrink` prints.
-impl std::fmt::Debug for FaultStart {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        std::fmt::Debug::fmt(&StoredFaultStart::from(*self), f)
-    }
-}
-
-impl From<StoredFaultStart> for FaultStart {
-    fn from(stored: StoredFaultStart) -> Self {
-        match stored {
-            StoredFaultStart::At(time) => Self::At(time),
-            StoredFaultStart::After(fault, delay) => Self::After { fault, delay },
-            StoredFaultStart::On(trigger, delay, times) => Self::On { trigger, delay, times },
-        }
-    }
-}
-
-impl From<FaultStart> for StoredFaultStart {
-    fn from(start: FaultStart) -> Self {
-        match start {
-            FaultStart::At(time) => Self::At(time),
-            FaultStart::After { fault, delay } => Self::After(fault, delay),
-            FaultStart::On { trigger, delay, times } => Self::On(trigger, delay, times),
-        }
-    }
 }
 
 /// The links that a fault applies to.

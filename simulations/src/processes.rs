@@ -14,7 +14,6 @@ mod bad_input;
 mod capabilities;
 mod cgroup;
 mod client_runtime;
-mod clients;
 mod cluster;
 mod disk;
 mod emulator;

@@ -186,7 +186,7 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
                 leader = entry.subject;
                 last_term = *term;
             }
-            JournalEvent::Verdict(verdict) if verdict.by == crate::journal::Decider::Rules => {
+            JournalEvent::Verdict(verdict) if verdict.by == domain::VerdictSource::Rules => {
                 goals.insert("rules-decided");
             }
             _ => {}

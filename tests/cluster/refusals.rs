@@ -13,7 +13,7 @@ use cluster::transport::{Caller, Credentials, Lane, Transport};
 use coordination::control_log::access::TokenKind;
 use coordination::control_log::audit::AuditEntry;
 use coordination::control_log::tenants::guest_name;
-use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
+use coordination::control_log::{Client, Command, CommandReply, CommandRequest};
 use coordination::features::FeatureLevel;
 use coordination::roles::Role;
 use datapath::protocol::message::{self, DataRequest, DataResponse};

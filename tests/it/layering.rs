@@ -105,6 +105,53 @@ const FOREIGN: &[&str] = &[
 /// The external crates that engine crates may use, each with its users and the reason.
 const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
+        "derive_more",
+        &[
+            "coordination",
+            "domain",
+            "features",
+            "flow-control",
+            "incidents",
+            "indicators",
+            "models",
+            "response",
+            "search",
+        ],
+        "derives `Display`, `Debug` and `From`",
+    ),
+    (
+        "smart-default",
+        &[
+            "coordination",
+            "data-quality",
+            "detection",
+            "domain",
+            "entities",
+            "features",
+            "incidents",
+            "parsers",
+            "pretrained",
+            "response",
+            "traffic",
+        ],
+        "derives `Default`",
+    ),
+    (
+        "strum",
+        &[
+            "coordination",
+            "domain",
+            "features",
+            "flow-control",
+            "incidents",
+            "parsers",
+            "pretrained",
+            "response",
+            "traffic",
+        ],
+        "derives the names and lists of variants",
+    ),
+    (
         "serde",
         &[
             "activities",

@@ -161,7 +161,7 @@ fn report_names_its_faults_and_replay_ends_with_events() {
 
     let page = fs::read_to_string(dir.join("simulate-reports/mine-1.html")).unwrap();
     assert!(page.contains("<td>fault-1: pause</td>"));
-    assert!(!replayed.contains("\"kept\""), "{replayed}");
+    assert!(!replayed.contains("\"stored_verdicts\""), "{replayed}");
 }
 
 #[test]

@@ -143,7 +143,6 @@ impl Actor for DetectorActor {
         envelope: Self::Msg,
         DetectorState { thread, stuck_ticket }: &mut Self::State,
     ) -> Result<(), ActorProcessingErr> {
-        // Until `_guard` drops, the message counts as in flight in the mailbox's metrics.
         let (message, _guard) = envelope.open();
         match message {
             // Inline mode has no thread that could hang, so simulate a hang by not responding.

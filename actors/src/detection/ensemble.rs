@@ -229,7 +229,6 @@ impl Actor for EnsembleActor {
         envelope: Self::Msg,
         state: &mut EnsembleState,
     ) -> Result<(), ActorProcessingErr> {
-        // Until `_guard` drops, the message counts as in flight in the mailbox's metrics.
         let (message, _guard) = envelope.open();
         let input = match message {
             EnsembleMessage::Decide(part) => {

@@ -626,7 +626,6 @@ impl Actor for FindingsActor {
         envelope: Self::Msg,
         state: &mut FindingsState,
     ) -> Result<(), ActorProcessingErr> {
-        // Until `_guard` drops, the message counts as in flight in the mailbox's metrics.
         let (message, _guard) = envelope.open();
         match message {
             FindingsMessage::Decided(decided) => self.on_decided(state, *decided).await?,

@@ -2,58 +2,16 @@
 //! returns it.
 
 use super::{Inbox, SendError};
-use domain::lock;
-use flow_control::credits::Credits;
-use std::pin::pin;
-use std::sync::{Arc, Mutex};
-use tokio::sync::Notify;
+use domain::mutants::{Mutant, is_live};
+use std::sync::Arc;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-#[derive(Debug)]
-struct CreditPool {
-    credits: Mutex<Credits>,
-    returned: Notify,
-}
-
-/// A credit taken from the pool. Dropping it returns it, counted as handled if its message was sent
-/// and as refused otherwise.
-#[derive(Debug)]
-pub(super) struct Permit {
-    pool: Arc<CreditPool>,
-    sent: bool,
-}
-
-impl Permit {
-    pub(super) const fn mark_sent(mut self) -> Self {
-        self.sent = true;
-        self
-    }
-
-    pub(super) const fn mark_unsent(mut self) -> Self {
-        self.sent = false;
-        self
-    }
-}
-
-impl Drop for Permit {
-    fn drop(&mut self) {
-        let mut credits = lock(&self.pool.credits);
-        if self.sent {
-            credits.release();
-        } else {
-            credits.refuse_taken();
-        }
-        drop(credits);
-        self.pool.returned.notify_one();
-    }
-}
-
-/// A credit reserved before its message exists, as a source does before it reads. If dropped
-/// unused, it counts as refused.
+/// A credit reserved before its message exists, as a source does before it reads.
 #[derive(Debug)]
 #[must_use = "dropping a credit returns it unused"]
 pub struct Credit<M> {
     inbox: Inbox<M>,
-    permit: Permit,
+    permit: OwnedSemaphorePermit,
 }
 
 impl<M: Send + 'static> Credit<M> {
@@ -88,7 +46,7 @@ impl<M: Send + 'static> Credit<M> {
 #[derive(Debug)]
 pub struct CreditedRef<M> {
     inbox: Inbox<M>,
-    pool: Arc<CreditPool>,
+    pool: Arc<Semaphore>,
 }
 
 impl<M> Clone for CreditedRef<M> {
@@ -99,36 +57,23 @@ impl<M> Clone for CreditedRef<M> {
 
 impl<M: Send + 'static> CreditedRef<M> {
     pub(super) fn new(inbox: Inbox<M>, limit: usize) -> Self {
-        let credits = Mutex::new(Credits::new(limit));
-        Self { inbox, pool: Arc::new(CreditPool { credits, returned: Notify::new() }) }
+        let limit = if is_live(Mutant::QueueWithoutBound) { Semaphore::MAX_PERMITS } else { limit };
+        Self { inbox, pool: Arc::new(Semaphore::new(limit)) }
     }
 
-    /// Wraps a credit that the caller has just taken from the pool.
-    fn credit(&self) -> Credit<M> {
-        let permit = Permit { pool: Arc::clone(&self.pool), sent: false };
-        Credit { inbox: self.inbox.clone(), permit }
-    }
-
-    /// Sends `message` if a credit is free. Otherwise returns it and counts the refusal.
+    /// Sends `message` if a credit is free, and otherwise returns it.
     pub fn try_send(&self, message: M) -> Result<(), SendError<M>> {
-        // A separate statement, so that the lock is released before a refused credit is returned.
-        let has_credit = lock(&self.pool.credits).try_take();
-        if has_credit { self.credit().send(message) } else { Err(SendError::NoCredit(message)) }
+        match Arc::clone(&self.pool).try_acquire_owned() {
+            Ok(permit) => Credit { inbox: self.inbox.clone(), permit }.send(message),
+            Err(_) => Err(SendError::NoCredit(message)),
+        }
     }
 
     /// Waits for a credit, for senders that pause their source until they have one. Cancel safe.
+    #[expect(clippy::expect_used, reason = "nothing closes the semaphore")]
     pub async fn acquire(&self) -> Credit<M> {
-        loop {
-            let mut returned = pin!(self.pool.returned.notified());
-            // Register before checking, so that a credit returned after the check wakes this task.
-            returned.as_mut().enable();
-            // This does not block. Unlike `try_take`, it counts no refusal if no credit is free.
-            let has_credit = lock(&self.pool.credits).take_or_wait();
-            if has_credit {
-                return self.credit();
-            }
-            returned.await;
-        }
+        let permit = Arc::clone(&self.pool).acquire_owned().await.expect("the pool is open");
+        Credit { inbox: self.inbox.clone(), permit }
     }
 
     /// Waits for a credit and for the actor to be up, then sends.
@@ -136,7 +81,8 @@ impl<M: Send + 'static> CreditedRef<M> {
         self.acquire().await.send_when_up(message).await;
     }
 
-    pub fn credits(&self) -> Credits {
-        *lock(&self.pool.credits)
+    /// Returns the number of credits that are free.
+    pub fn available(&self) -> usize {
+        self.pool.available_permits()
     }
 }

@@ -268,7 +268,6 @@ impl Actor for ForecasterActor {
         envelope: Self::Msg,
         state: &mut ForecasterState,
     ) -> Result<(), ActorProcessingErr> {
-        // Until `_guard` drops, the message counts as in flight in the mailbox's metrics.
         let (message, _guard) = envelope.open();
         match message {
             ForecasterMessage::Tick => self.tick(state).await?,

@@ -7,7 +7,6 @@ use crate::mailbox::{Envelope, Inbox};
 use crate::ports::BoxFuture;
 use flow_control::supervision::{Restart, SupervisorPolicy};
 use ractor::{Actor, ActorCell, SpawnErr};
-use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
@@ -29,18 +28,14 @@ pub type ChildFactory =
     Box<dyn Fn(ChildContext) -> BoxFuture<'static, Result<ActorCell, SpawnErr>> + Send + Sync>;
 
 /// The specification of a supervised child.
+#[derive(derive_more::Debug)]
+#[debug("Child({:?})", self.name)]
 pub struct Child {
     pub(super) name: String,
     pub(super) restart: Restart,
     pub(super) supervisor: bool,
     pub(super) drain_timeout: Duration,
     pub(super) start: ChildFactory,
-}
-
-impl fmt::Debug for Child {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Child").field("name", &self.name).finish_non_exhaustive()
-    }
 }
 
 impl Child {

@@ -81,7 +81,8 @@ async fn measure(runtime: &str) {
     })
     .await;
     bench(&format!("{runtime}: supervised credited cast"), || target.send(Command::Count)).await;
-    eventually("all credits are returned", || target.credits().in_flight() == 0).await;
+    eventually("all credits are returned", || target.available() == domain::limits::SHARD_CREDITS)
+        .await;
     assert!(puppet.stats.counted.load(SeqCst) >= u64::from(ROUNDS));
     node.stop(None);
     plain.stop(None);

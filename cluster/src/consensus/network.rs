@@ -45,7 +45,8 @@ enum Error {
 }
 
 /// The server side of the Raft RPCs that peers send through their [`RaftTransport`].
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("RaftHandler")]
 pub struct RaftHandler {
     pub(super) raft: Raft,
     pub(super) observer: Option<Arc<dyn RaftObserver>>,
@@ -160,12 +161,6 @@ impl RaftHandler {
             };
             codec::encode(VERSION, &reply).unwrap_or_default()
         })
-    }
-}
-
-impl std::fmt::Debug for RaftHandler {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("RaftHandler")
     }
 }
 

@@ -116,6 +116,8 @@ pub struct RaftStatus {
 }
 
 /// A running Raft node. Stop it with [`Self::shutdown`].
+#[derive(derive_more::Debug)]
+#[debug("Consensus({:?})", self.status())]
 pub struct Consensus {
     pub(super) raft: Raft,
     state: StateMachine,
@@ -422,11 +424,6 @@ impl Consensus {
         Box::pin(async move { self.raft.trigger().snapshot().await.map_err(|_| Error::Stopped) })
     }
 
-    /// Starts an election immediately, for a planned handover after the leader has stopped.
-    pub fn elect(&self) -> BoxFuture<'_, Result<(), Error>> {
-        Box::pin(async move { self.raft.trigger().elect(false).await.map_err(|_| Error::Stopped) })
-    }
-
     /// Stops the node without a checkpoint, to simulate a crash.
     pub fn crash(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
@@ -459,12 +456,6 @@ impl Consensus {
             closing.wait().await;
             stored.map_err(|_| Error::Stopped)
         })
-    }
-}
-
-impl std::fmt::Debug for Consensus {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Consensus").field(&self.status()).finish()
     }
 }
 

@@ -49,7 +49,8 @@ const STATE_FILE: &str = "state.redb";
 
 /// The callback that stops the process on a disk failure. Failed writes are never retried, because
 /// the disk's contents are unknown after a failed fsync.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("FatalHandler")]
 pub struct FatalHandler(Arc<dyn Fn(&store::Error) + Send + Sync>);
 
 impl FatalHandler {
@@ -66,12 +67,6 @@ impl FatalHandler {
     fn abort(&self, error: &store::Error) -> io::Error {
         self.invoke(error);
         storage_error(error)
-    }
-}
-
-impl std::fmt::Debug for FatalHandler {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("FatalHandler")
     }
 }
 

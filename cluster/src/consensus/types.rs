@@ -1,23 +1,18 @@
 //! The openraft type configuration.
 
 use coordination::control_log::{CommandReply, CommandRequest};
+use derive_more::Display;
 use openraft::impls::leader_id_adv::LeaderId;
 use openraft::type_config::alias;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 
 /// A node's id, never reused after the node leaves.
 pub type NodeId = u64;
 
 /// The payload of one log entry. Requests are batched, because each entry costs a disk wait.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, Display)]
+#[display("{} requests", _0.len())]
 pub struct Batch(pub Vec<CommandRequest>);
-
-impl fmt::Display for Batch {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} requests", self.0.len())
-    }
-}
 
 /// The replies to a [`Batch`], in order. Empty for an entry without requests.
 pub type Replies = Vec<CommandReply>;

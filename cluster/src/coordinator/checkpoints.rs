@@ -1,6 +1,6 @@
 //! The age of replicated checkpoints, which bounds the entity state lost when an owner fails.
 //!
-//! Its owner sends it to the nodes that may take over, which hold it as a *replica*.
+//! An owner sends its checkpoints to the nodes that may take over, which hold *replicas*.
 
 use super::Ownership;
 use domain::lock;

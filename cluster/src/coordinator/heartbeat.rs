@@ -3,24 +3,20 @@
 use super::limits::{DEFAULT_CAPACITY, MAX_WORKLOADS};
 use coordination::agreement::Subject;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A node's nominal capacity and load, by which the shared workloads are spread evenly. Sites are
 /// placed by a [`LoadReport`](super::LoadReport) instead.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 pub struct NodeLoad {
     /// Zero while the node's analysis hangs, and for a while after that.
+    #[default(DEFAULT_CAPACITY)]
     pub capacity: u64,
     /// The load of each workload that the node owns.
     pub demand: BTreeMap<u32, u64>,
     /// The event position of each checkpoint that the node holds, for its own workloads or others.
     pub checkpoints: BTreeMap<u32, u64>,
-}
-
-impl Default for NodeLoad {
-    fn default() -> Self {
-        Self { capacity: DEFAULT_CAPACITY, demand: BTreeMap::new(), checkpoints: BTreeMap::new() }
-    }
 }
 
 impl NodeLoad {

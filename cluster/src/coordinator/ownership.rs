@@ -21,7 +21,8 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 /// This node's view of workload ownership, and the leases that it holds. Cheap to clone.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Ownership({:?})", self.active_leases())]
 pub struct Ownership {
     pub(super) shared: Arc<Shared>,
 }
@@ -321,12 +322,6 @@ impl Ownership {
 
     fn leases(&self) -> MutexGuard<'_, BTreeMap<u32, LeaseEntry>> {
         lock(&self.shared.leases)
-    }
-}
-
-impl std::fmt::Debug for Ownership {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Ownership").field(&self.active_leases()).finish()
     }
 }
 

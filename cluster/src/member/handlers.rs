@@ -74,17 +74,13 @@ impl RequestHandler for Inner {
 pub(super) const RESERVED_INCARNATION: u64 = 0;
 
 /// The failure of a control request.
+#[derive(derive_more::From)]
 pub(super) enum HandlerError {
     Refused(String),
+    #[from]
     Consensus(consensus::Error),
     /// Only the next leader can complete the request.
     HandingOver,
-}
-
-impl From<consensus::Error> for HandlerError {
-    fn from(error: consensus::Error) -> Self {
-        Self::Consensus(error)
-    }
 }
 
 impl From<Rejection> for HandlerError {

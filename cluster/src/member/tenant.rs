@@ -1,8 +1,5 @@
 //! The members of tenants. Each has its own findings, services and connections, and sees only its
 //! tenant's part of the control log. Consensus and leases are those of the default tenant's member.
-//!
-//! `Inner` holds a member's state, of which the `core` is shared by all tenants. A
-//! `ControlLogReader` is a weak reference to that state.
 
 use super::gossip::{cluster_view, new_replication};
 use super::{ControlLogReader, Inner, Member};

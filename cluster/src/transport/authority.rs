@@ -17,17 +17,12 @@ pub const AUTHORITY_LIFETIME: Duration = Duration::from_secs(10 * 365 * 24 * 360
 pub const CERTIFICATE_LIFETIME: Duration = Duration::from_secs(90 * 24 * 3600);
 
 /// A certificate and its private key, as PEM.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("CertifiedKeyPem")]
 pub struct CertifiedKeyPem {
     pub certificate: String,
     /// The private key in PKCS#8.
     pub key: String,
-}
-
-impl std::fmt::Debug for CertifiedKeyPem {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("CertifiedKeyPem")
-    }
 }
 
 /// The subject name is informational. Only the [`Identity`] URI is used for authentication.
@@ -75,17 +70,13 @@ pub fn issue(
 }
 
 /// A locally generated key pair.
+#[derive(derive_more::Debug)]
+#[debug("GeneratedKey")]
 pub struct GeneratedKey {
     /// The private key, as PKCS#8 PEM.
     pub key: String,
     /// The public key, as an uncompressed P-256 point.
     pub public_key: Vec<u8>,
-}
-
-impl std::fmt::Debug for GeneratedKey {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("GeneratedKey")
-    }
 }
 
 /// Generates a key pair whose certificate will be issued elsewhere.

@@ -70,6 +70,8 @@ impl TransportState {
 }
 
 /// The RPC client of a node or operator. Dropping it closes its connections.
+#[derive(derive_more::Debug)]
+#[debug("Transport({:?})", self.shared.credentials().identity())]
 pub struct Transport {
     shared: Arc<TransportState>,
     tenant: Option<Text>,
@@ -260,12 +262,6 @@ impl Transport {
         links.tasks.spawn(self.link(address, lane).run(requests, rng));
         links.queues.insert(key, LinkQueue { requests: queue.clone(), last_used: now });
         Ok(queue)
-    }
-}
-
-impl std::fmt::Debug for Transport {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Transport").field(self.shared.credentials().identity()).finish()
     }
 }
 

@@ -145,6 +145,8 @@ struct InvitationState {
 }
 
 /// The server that enrolls one node.
+#[derive(derive_more::Debug)]
+#[debug("Inviter({:?})", self.invitation.identity)]
 pub struct Inviter {
     invitation: Invitation,
     secret: JoinSecret,
@@ -277,12 +279,6 @@ fn make_room(running: &mut VecDeque<AbortHandle>) {
         && let Some(oldest) = running.pop_front()
     {
         oldest.abort();
-    }
-}
-
-impl std::fmt::Debug for Inviter {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Inviter").field(&self.invitation.identity).finish()
     }
 }
 

@@ -71,15 +71,11 @@ pub struct TransportServer {
 }
 
 /// The state of the accept loop. Established connections outlive a restart of the loop.
+#[derive(derive_more::Debug)]
+#[debug("Acceptor")]
 struct Acceptor {
     listener: tokio::sync::Mutex<Box<dyn Listener>>,
     connections: Mutex<JoinSet<()>>,
-}
-
-impl std::fmt::Debug for Acceptor {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Acceptor").finish_non_exhaustive()
-    }
 }
 
 impl Drop for TransportServer {
@@ -89,6 +85,8 @@ impl Drop for TransportServer {
     }
 }
 
+#[derive(derive_more::Debug)]
+#[debug("Inner({:?})", self.stats)]
 struct Inner {
     shared: Arc<TransportState>,
     handler: Arc<dyn RequestHandler>,
@@ -111,12 +109,6 @@ struct ConnectionTask {
 
 /// A node, a lane and a tenant.
 type LinkKey = (Identity, Lane, Option<Text>);
-
-impl std::fmt::Debug for Inner {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Inner").field(&self.stats).finish()
-    }
-}
 
 impl TransportServer {
     /// Starts serving connections from `listener`.

@@ -29,19 +29,14 @@ pub(super) fn provider() -> Arc<rustls::crypto::CryptoProvider> {
 const ALPN: &[u8] = b"watchfire/1";
 
 /// The local certificate and key, and the trusted authorities.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Credentials({:?})", self.identity)]
 pub struct Credentials {
     identity: Identity,
     valid: Range<SystemTime>,
     acceptor: TlsAcceptor,
     connector: TlsConnector,
     server_name: ServerName<'static>,
-}
-
-impl std::fmt::Debug for Credentials {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Credentials").field(&self.identity).finish()
-    }
 }
 
 fn certificates(pem: &str) -> Result<Vec<CertificateDer<'static>>, Error> {

@@ -13,6 +13,7 @@
 
 use crate::control_log::Nodes;
 use crate::control_log::limits::{MAX_NODES, MAX_REGIONS};
+use derive_more::Display;
 use domain::Text;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,20 +29,13 @@ pub const MAX_SUBJECTS: usize = MAX_NODES + MAX_REGIONS;
 pub const REPORT_TTL: Duration = Duration::from_secs(3);
 
 /// A failure domain. Subjects can fail, and they vote on failures.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
 #[serde(rename_all = "snake_case")]
 pub enum Subject {
+    #[display("region {_0}")]
     Region(Text),
+    #[display("node {_0}")]
     Node(u64),
-}
-
-impl std::fmt::Display for Subject {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Self::Region(name) => write!(f, "region {name}"),
-            Self::Node(id) => write!(f, "node {id}"),
-        }
-    }
 }
 
 /// A voter's list of the subjects that it considers dead.

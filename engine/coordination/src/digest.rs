@@ -7,6 +7,7 @@
 
 use domain::FindingId;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 
 /// Number of partitions, and of buckets per partition. With a million records, a bucket holds
 /// fifteen. The partition digests take 2 KiB.
@@ -67,17 +68,13 @@ pub fn hash_record(key: &DigestKey, bytes: &[u8]) -> u64 {
 const EMPTY_BUCKETS: &[u64; FANOUT] = &[0; FANOUT];
 
 /// The digests of a set.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, SmartDefault)]
 pub struct Digests {
     /// Allocated per partition on first write, because all of them together take 512 KiB.
+    #[default(vec![None; FANOUT])]
     buckets: Vec<Option<Box<[u64; FANOUT]>>>,
+    #[default([0; FANOUT])]
     partitions: [u64; FANOUT],
-}
-
-impl Default for Digests {
-    fn default() -> Self {
-        Self { buckets: vec![None; FANOUT], partitions: [0; FANOUT] }
-    }
 }
 
 impl PartialEq for Digests {

@@ -4,10 +4,10 @@
 use crate::agreement::Subject;
 use crate::control_log::{ClusterSettings, Command, REGION_FLAG_PREFIX};
 use crate::placement::ClusterConditions;
+use derive_more::Display;
 use domain::Text;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::fmt::{self, Display, Formatter};
 use utoipa::ToSchema;
 
 /// Returns the region whose directive a flag holds, if any.
@@ -16,8 +16,11 @@ pub fn flag_region(name: &str) -> Option<&str> {
 }
 
 /// An operator override for a region, in force until it is cleared.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema, Display,
+)]
 #[serde(rename_all = "snake_case")]
+#[display("{}", self.as_str())]
 pub enum RegionDirective {
     /// Moves all workloads off the region and assigns it no new ones, as for maintenance.
     Drain,
@@ -40,12 +43,6 @@ impl RegionDirective {
         [Self::Drain, Self::Failover, Self::Isolate]
             .into_iter()
             .find(|directive| directive.as_str() == value)
-    }
-}
-
-impl Display for RegionDirective {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
     }
 }
 

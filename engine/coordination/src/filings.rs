@@ -7,6 +7,7 @@ use crate::findings::limits::MAX_RECORDS;
 use domain::entity::hash_bytes;
 use domain::{Filing, Filings, FindingId, codec};
 use erasure::Erasures;
+use smart_default::SmartDefault;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -17,12 +18,14 @@ pub const BUCKETS: usize = 256;
 /// Maximum [`Filing::weight`]. A full set of the longest search terms weighs 40 KB.
 pub const MAX_FILING_BYTES: usize = 48 << 10;
 
-#[derive(Debug)]
+#[derive(Debug, SmartDefault)]
 pub struct FilingReplica {
+    #[default(Filings::new())]
     all: Filings,
     /// The hash of each filing.
     hashes: BTreeMap<FindingId, u64>,
     /// The XOR of the hashes in each bucket.
+    #[default(vec![0; BUCKETS])]
     digests: Vec<u64>,
     /// The filings that this node's analysis changed and that it has not sent yet.
     unsent: BTreeSet<FindingId>,
@@ -31,20 +34,6 @@ pub struct FilingReplica {
     feed: ChangeFeed<FindingId>,
     /// The privacy filter, which removes erased names from each merged filing.
     erasures: Arc<Erasures>,
-}
-
-impl Default for FilingReplica {
-    fn default() -> Self {
-        Self {
-            all: Filings::new(),
-            hashes: BTreeMap::new(),
-            digests: vec![0; BUCKETS],
-            unsent: BTreeSet::new(),
-            changed: BTreeSet::new(),
-            feed: ChangeFeed::default(),
-            erasures: Arc::default(),
-        }
-    }
 }
 
 /// The leading bits of an ID select its bucket.

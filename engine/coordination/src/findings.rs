@@ -21,6 +21,7 @@ pub use counts::{MAX_COUNTS, Overlap, RangeCount, SitePart, SourceCount};
 pub use record::{Error, ReplicatedFinding};
 pub use sample::{SAMPLE_SIZE, TextSample};
 pub use settled::SettledLookup;
+use smart_default::SmartDefault;
 pub use triage::{LwwRegister, TriageState, TriageStatus, TriageUpdate};
 
 use crate::change_feed::ChangeFeed;
@@ -36,23 +37,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The capacity of a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, SmartDefault)]
 pub struct ReplicaLimits {
+    #[default(limits::MAX_RECORDS)]
     pub records: usize,
     /// Total encoded size of all records.
+    #[default(limits::MAX_BYTES)]
     pub bytes: usize,
     /// Number of tombstones for collected findings.
+    #[default(limits::MAX_TOMBSTONES)]
     pub tombstones: usize,
-}
-
-impl Default for ReplicaLimits {
-    fn default() -> Self {
-        Self {
-            records: limits::MAX_RECORDS,
-            bytes: limits::MAX_BYTES,
-            tombstones: limits::MAX_TOMBSTONES,
-        }
-    }
 }
 
 /// One node's replica of the findings of the whole cluster.
@@ -348,10 +342,6 @@ impl FindingReplica {
 
     pub const fn digests(&self) -> &Digests {
         &self.digests
-    }
-
-    pub fn hash(&self, id: FindingId) -> Option<u64> {
-        self.records.get(&id).map(|stored| stored.hash)
     }
 
     /// Returns the ids and hashes of a bucket's records, in id order.

@@ -31,6 +31,7 @@ mod tests;
 
 pub use description::{describe_issue, summarize_issues};
 pub use issue::{QualityChange, QualityIssue};
+use smart_default::SmartDefault;
 
 use check::{IssueLog, IssueSubject};
 use class::{ClassMonitor, report_gap};
@@ -53,16 +54,18 @@ const MIN_TOLERATED_RATE: f64 = 0.01;
 const TOLERANCE_FACTOR: f64 = 3.0;
 
 /// The data quality monitor of one source.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, SmartDefault)]
 pub struct QualityMonitor {
     classes: [Option<Box<ClassMonitor>>; EventClass::ALL.len()],
     clock: EventClock,
     /// The index in `issues` of the gap in the whole source, if there has been one.
     gap: Option<usize>,
     /// The rate of strays: isolated records whose times lie far ahead of their neighbours'.
+    #[default(RateCheck::new(MIN_TOLERATED_RATE))]
     strays: RateCheck,
     /// The greatest lead of a stray record, in seconds.
     furthest: f64,
+    #[default(RateCheck::new(MIN_TOLERATED_RATE))]
     malformed: RateCheck,
     /// The cumulative counts of the previous batch.
     counts: Option<IntakeCounts>,
@@ -117,23 +120,6 @@ const fn subsumes(specific: &QualityChange, general: &QualityChange) -> bool {
             | (QualityChange::Outside { .. }, QualityChange::Shifted { .. })
             | (QualityChange::Varied { .. }, QualityChange::Replaced { .. })
     )
-}
-
-impl Default for QualityMonitor {
-    fn default() -> Self {
-        Self {
-            classes: Default::default(),
-            clock: EventClock::default(),
-            gap: None,
-            strays: RateCheck::new(MIN_TOLERATED_RATE),
-            furthest: 0.0,
-            malformed: RateCheck::new(MIN_TOLERATED_RATE),
-            counts: None,
-            baseline_records: 0,
-            baseline_malformed: 0,
-            issues: IssueLog::default(),
-        }
-    }
 }
 
 impl QualityMonitor {

@@ -23,6 +23,7 @@ use domain::{
 };
 use features::domain_logon::DomainLogon;
 use features::floods;
+use smart_default::SmartDefault;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -87,31 +88,18 @@ pub struct AggregationLosses {
 }
 
 /// A node's open findings.
-#[derive(Debug)]
+#[derive(Debug, SmartDefault)]
 pub struct FindingAggregator {
     pub taints: Taints,
     open: BTreeMap<FindingId, OpenFinding>,
     changed: BTreeSet<FindingId>,
     /// The time of each open finding's last change.
     changed_at: BTreeMap<FindingId, Duration>,
+    #[default(Quota::new(MAX_OPEN_FINDINGS))]
     quota: Quota,
     /// The number of open findings of external sources, by attack.
     attackers: BTreeMap<AttackKey, usize>,
     losses: AggregationLosses,
-}
-
-impl Default for FindingAggregator {
-    fn default() -> Self {
-        Self {
-            taints: Taints::default(),
-            open: BTreeMap::new(),
-            changed: BTreeSet::new(),
-            changed_at: BTreeMap::new(),
-            quota: Quota::new(MAX_OPEN_FINDINGS),
-            attackers: BTreeMap::new(),
-            losses: AggregationLosses::default(),
-        }
-    }
 }
 
 /// The entity and the kind of attack that a finding is about.

@@ -6,6 +6,7 @@ mod digest;
 pub use accounts::{AccountRisk, RiskyAccounts};
 pub use digest::{NewDevice, NewDeviceDigest, UnusualEvent};
 pub use features::account::RiskLevel;
+use smart_default::SmartDefault;
 
 use domain::entity::Entity;
 use domain::exception::{ExceptionId, SuppressionCounts};
@@ -88,17 +89,13 @@ impl Timeline {
 }
 
 /// Histograms of the tail scores of benign and flagged verdicts.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, SmartDefault)]
 pub struct ScoreHistogram {
+    #[default(vec![0; BINS])]
     pub benign: Vec<u64>,
     #[serde(rename = "threats")]
+    #[default(vec![0; BINS])]
     pub flagged: Vec<u64>,
-}
-
-impl Default for ScoreHistogram {
-    fn default() -> Self {
-        Self { benign: vec![0; BINS], flagged: vec![0; BINS] }
-    }
 }
 
 impl ScoreHistogram {
@@ -129,6 +126,7 @@ pub struct LabelCount {
 }
 
 /// All statistics of a run.
+#[derive(SmartDefault)]
 pub struct Tally {
     pub total: u64,
     /// Number of verdicts decided by the voters.
@@ -150,29 +148,8 @@ pub struct Tally {
     pub hidden: BTreeMap<ExceptionId, SuppressionCounts>,
     pub first: Option<Timestamp>,
     pub last: Option<Timestamp>,
+    #[default(StateTable::new(MAX_ENTITIES))]
     entities: StateTable<EntityCount>,
-}
-
-impl Default for Tally {
-    fn default() -> Self {
-        Self {
-            total: 0,
-            by_voters: 0,
-            flagged: BTreeMap::new(),
-            missing: BTreeMap::new(),
-            timeline: Timeline::default(),
-            scores: BTreeMap::new(),
-            labels: BTreeMap::new(),
-            drift: DriftMonitor::default(),
-            accounts: RiskyAccounts::default(),
-            digest: NewDeviceDigest::default(),
-            hidden_verdicts: 0,
-            hidden: BTreeMap::new(),
-            first: None,
-            last: None,
-            entities: StateTable::new(MAX_ENTITIES),
-        }
-    }
 }
 
 const fn absence_name(absence: Absence) -> &'static str {

@@ -86,6 +86,32 @@ pub fn decode<T: DeserializeOwned>(version: u8, bytes: &[u8]) -> Result<T, Error
     read(version, bytes, config())
 }
 
+/// Decodes a frame of a format to which later versions have appended parts.
+pub struct Parts<'a> {
+    version: u8,
+    rest: &'a [u8],
+}
+
+impl<'a> Parts<'a> {
+    pub fn new(version: u8, bytes: &'a [u8]) -> Result<Self, Error> {
+        Ok(Self { version, rest: body(version, bytes)? })
+    }
+
+    /// Reads the part that `version` has added. A frame of an earlier version yields the default.
+    pub fn since<T: DeserializeOwned + Default>(&mut self, version: u8) -> Result<T, Error> {
+        if self.version < version {
+            return Ok(T::default());
+        }
+        let (value, used) = bincode::serde::borrow_decode_from_slice(self.rest, config())?;
+        self.rest = &self.rest[used..];
+        Ok(value)
+    }
+
+    pub const fn finish(self) -> Result<(), Error> {
+        if self.rest.is_empty() { Ok(()) } else { Err(Error::Trailing(self.rest.len())) }
+    }
+}
+
 /// Like [`encode`], but with varints. Used for messages, where bandwidth is the main cost.
 pub fn encode_varint<T: Serialize>(version: u8, value: &T) -> Result<Vec<u8>, Error> {
     let mut out = Vec::new();
@@ -111,15 +137,16 @@ fn write<T: Serialize>(
     if bytes > MAX_CODEC_BYTES { Err(Error::TooLarge(bytes)) } else { Ok(()) }
 }
 
-fn read<T: DeserializeOwned>(version: u8, bytes: &[u8], config: impl Config) -> Result<T, Error> {
+fn body(version: u8, bytes: &[u8]) -> Result<&[u8], Error> {
     if bytes.len() > MAX_CODEC_BYTES {
         return Err(Error::TooLarge(bytes.len()));
     }
     let (&found, body) = bytes.split_first().ok_or(Error::Empty)?;
-    if found != version {
-        return Err(Error::Version { found, expected: version });
-    }
+    if found == version { Ok(body) } else { Err(Error::Version { found, expected: version }) }
+}
 
+fn read<T: DeserializeOwned>(version: u8, bytes: &[u8], config: impl Config) -> Result<T, Error> {
+    let body = body(version, bytes)?;
     // Borrowing avoids an intermediate copy of each string.
     let (value, used) = bincode::serde::borrow_decode_from_slice(body, config)?;
     if used == body.len() { Ok(value) } else { Err(Error::Trailing(body.len() - used)) }

@@ -2,6 +2,7 @@
 
 use crate::Text;
 use crate::entropy::mix64;
+use derive_more::Display;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -9,10 +10,12 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 /// A host, identified by address or by name.
 ///
 /// It serializes as a string, which is readable in JSON and needs no tag in the binary codec.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Display)]
 pub enum Host {
+    #[display("{_0}")]
     Ip(IpAddr),
     /// A name, used if the log has no address.
+    #[display("{_0}")]
     Name(Text),
 }
 
@@ -152,15 +155,6 @@ impl<'de> Deserialize<'de> for Host {
     }
 }
 
-impl fmt::Display for Host {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Ip(address) => write!(f, "{address}"),
-            Self::Name(name) => f.write_str(name),
-        }
-    }
-}
-
 /// Returns a 64-bit hash that is stable across machines and runs, for state keys and categories.
 ///
 /// It is not cryptographic: an adversary can find collisions with about 2^32 inputs.
@@ -214,7 +208,6 @@ impl Entity {
         matches!(self, Self::Source(name) if name == CROWD_NAME) || self.crowd_target().is_some()
     }
 
-    /// Returns the target of a [crowd](Self::crowd), if it has one.
     pub fn crowd_target(&self) -> Option<Host> {
         let Self::Source(name) = self else { return None };
         name.strip_prefix(CROWD_NAME)?.strip_prefix(CROWD_SEPARATOR).map(Host::parse)

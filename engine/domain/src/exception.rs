@@ -3,6 +3,7 @@
 use crate::context::Selector;
 use crate::entity::hash_bytes;
 use crate::{Text, Timestamp};
+use derive_more::Display;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -22,14 +23,9 @@ pub const MAX_EXCEPTION_BYTES: usize = 4_096;
 
 /// The ID of an exception, which is a hash of its scope. Adding an exception with the same scope
 /// updates the reason and expiry.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display)]
+#[display("{_0:012x}")]
 pub struct ExceptionId(pub u64);
-
-impl fmt::Display for ExceptionId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:012x}", self.0)
-    }
-}
 
 impl fmt::Debug for ExceptionId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

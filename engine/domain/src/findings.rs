@@ -2,17 +2,31 @@
 
 use crate::entity::Entity;
 use crate::{DetectorKind, Severity, Text, Timestamp};
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::fmt;
+use strum::{IntoStaticStr, VariantArray};
 use utoipa::ToSchema;
 
 /// The kind of attack that a finding reports, with its typical ATT&CK technique or tactic.
 #[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, ToSchema,
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    ToSchema,
+    IntoStaticStr,
+    VariantArray,
 )]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum FindingClass {
     /// Probing many ports or hosts (T1046).
     Scan,
@@ -117,51 +131,11 @@ const TACTICS: &[(FindingClass, &[u16])] = &[
 ];
 
 impl FindingClass {
-    pub const ALL: [Self; 19] = [
-        Self::Scan,
-        Self::BruteForce,
-        Self::CommandAndControl,
-        Self::DomainGeneration,
-        Self::DnsTunnel,
-        Self::Exfiltration,
-        Self::LateralMovement,
-        Self::InsiderMisuse,
-        Self::Signature,
-        Self::Anomaly,
-        Self::InitialAccess,
-        Self::Execution,
-        Self::Persistence,
-        Self::PrivilegeEscalation,
-        Self::DefenceEvasion,
-        Self::CredentialTheft,
-        Self::Discovery,
-        Self::Collection,
-        Self::Impact,
-    ];
+    pub const ALL: [Self; 19] = crate::variants();
 
     /// Returns the stable short name.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Scan => "scan",
-            Self::BruteForce => "brute_force",
-            Self::CommandAndControl => "command_and_control",
-            Self::DomainGeneration => "domain_generation",
-            Self::DnsTunnel => "dns_tunnel",
-            Self::Exfiltration => "exfiltration",
-            Self::LateralMovement => "lateral_movement",
-            Self::InsiderMisuse => "insider_misuse",
-            Self::Signature => "signature",
-            Self::Anomaly => "anomaly",
-            Self::InitialAccess => "initial_access",
-            Self::Execution => "execution",
-            Self::Persistence => "persistence",
-            Self::PrivilegeEscalation => "privilege_escalation",
-            Self::DefenceEvasion => "defence_evasion",
-            Self::CredentialTheft => "credential_theft",
-            Self::Discovery => "discovery",
-            Self::Collection => "collection",
-            Self::Impact => "impact",
-        }
+        self.into_str()
     }
 
     pub const fn title(self) -> &'static str {
@@ -264,7 +238,9 @@ fn is_denial_of_service(technique: Option<&str>) -> bool {
 ///
 /// Human-readable formats use 32 hex digits, because most JSON parsers lose precision on 128-bit
 /// numbers. Binary formats use the integer.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, derive_more::Debug)]
+#[display("{_0:032x}")]
+#[debug("FindingId({})", self)]
 pub struct FindingId(pub u128);
 
 impl Serialize for FindingId {
@@ -298,18 +274,6 @@ impl FindingId {
         let mut id = [0u8; 16];
         id.copy_from_slice(&blake3::hash(&bytes).as_bytes()[..16]);
         Self(u128::from_le_bytes(id))
-    }
-}
-
-impl fmt::Display for FindingId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:032x}", self.0)
-    }
-}
-
-impl fmt::Debug for FindingId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "ThreatId({self})")
     }
 }
 

@@ -59,3 +59,9 @@ pub use party::Party;
 pub use severity::Severity;
 pub use time::Timestamp;
 pub use verdict::{Ballot, DetectorKind, RuleHit, Verdict, VerdictSource, Vote};
+
+/// Returns an enum's variants as an array. In a constant, a wrong `N` fails the build.
+#[expect(clippy::expect_used, reason = "evaluated at compile time")]
+pub const fn variants<T: strum::VariantArray + Copy, const N: usize>() -> [T; N] {
+    *T::VARIANTS.as_array().expect("`N` is the number of variants")
+}

@@ -2,9 +2,13 @@
 
 use crate::{FindingId, Text};
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 /// The part that a party has in an attack. Parties are listed in this order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
+)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Role {
     /// The attack came from it, or its tools connect to it.
     Attacker,
@@ -21,13 +25,7 @@ pub enum Role {
 impl Role {
     /// Returns the name in JSON.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Attacker => "attacker",
-            Self::Victim => "victim",
-            Self::Compromised => "compromised",
-            Self::Suspect => "suspect",
-            Self::Target => "target",
-        }
+        self.into_str()
     }
 
     /// Returns the heading of a list of parties with this role.
@@ -61,7 +59,10 @@ impl Role {
 }
 
 /// The kind of entity that a party is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, IntoStaticStr,
+)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum PartyKind {
     /// One of the organization's hosts, by name, or by address if no log names it.
     Host,
@@ -77,13 +78,7 @@ pub enum PartyKind {
 impl PartyKind {
     /// Returns the name in JSON.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Host => "host",
-            Self::Address => "address",
-            Self::Domain => "domain",
-            Self::Account => "account",
-            Self::Key => "key",
-        }
+        self.into_str()
     }
 }
 

@@ -58,12 +58,7 @@ pub enum TermKind {
     Reach,
 }
 
-impl TermKind {
-    /// Returns whether terms of this kind identify the parties or the causes of an incident.
-    pub fn is_observation(self) -> bool {
-        self >= Self::Origin
-    }
-}
+impl TermKind {}
 
 /// The priority of a term. The smallest is kept: the most severe event, then the earliest in its
 /// hour. Later events therefore rarely change a full set.

@@ -4,13 +4,27 @@
 
 use crate::{Severity, Text};
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 use utoipa::ToSchema;
 
 /// The kind of a detector. Each one that scores events needs an entry in the detection catalog.
 #[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, ToSchema,
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    ToSchema,
+    IntoStaticStr,
+    VariantArray,
 )]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum DetectorKind {
     /// Isolation forest.
     Forest,
@@ -47,35 +61,11 @@ impl DetectorKind {
     /// The detectors that start with knowledge of attacks. Each decides alone.
     pub const PRETRAINED: [Self; 2] = [Self::Destinations, Self::ProcessTrees];
 
-    pub const ALL: [Self; 11] = [
-        Self::Forest,
-        Self::Sequence,
-        Self::Bayes,
-        Self::Neighbours,
-        Self::Users,
-        Self::Labelled,
-        Self::WindowForest,
-        Self::Pca,
-        Self::Mixture,
-        Self::Destinations,
-        Self::ProcessTrees,
-    ];
+    pub const ALL: [Self; 11] = crate::variants();
 
     /// Returns the stable short name.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Forest => "forest",
-            Self::Sequence => "sequence",
-            Self::Bayes => "bayes",
-            Self::Neighbours => "neighbours",
-            Self::Users => "users",
-            Self::Labelled => "labelled",
-            Self::WindowForest => "window_forest",
-            Self::Pca => "pca",
-            Self::Mixture => "mixture",
-            Self::Destinations => "destinations",
-            Self::ProcessTrees => "process_trees",
-        }
+        self.into_str()
     }
 
     pub const fn is_pretrained(self) -> bool {

@@ -3,6 +3,7 @@
 //! It is a set-associative cache of 131,072 keys with LRU eviction, in 512 KiB. It is allocated and
 //! checkpointed in pages.
 
+use smart_default::SmartDefault;
 use std::collections::BTreeSet;
 
 const PAGES: usize = 512;
@@ -14,16 +15,11 @@ const COUNT: u32 = 0xff;
 
 pub(crate) type Page = [[u32; WAYS]; BUCKETS_PER_PAGE];
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, SmartDefault)]
 pub(crate) struct Popularity {
+    #[default(vec![None; PAGES])]
     pages: Vec<Option<Box<Page>>>,
     changed: BTreeSet<u16>,
-}
-
-impl Default for Popularity {
-    fn default() -> Self {
-        Self { pages: vec![None; PAGES], changed: BTreeSet::new() }
-    }
 }
 
 impl Popularity {

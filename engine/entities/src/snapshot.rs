@@ -28,7 +28,6 @@ pub struct Snapshot {
 }
 
 impl Snapshot {
-    /// Returns the snapshot in a bundle, if it has one.
     pub fn from_bundle(bundle: &Bundle) -> Result<Option<Self>, Error> {
         let Some(bytes) = &bundle.windows else { return Ok(None) };
         let snapshot: Self = codec::decode(FORMAT, bytes)?;

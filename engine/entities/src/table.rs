@@ -54,7 +54,6 @@ pub(crate) struct ProfileTable {
     /// The position, modulo the number of slots, at which the next eviction starts to probe.
     hand: usize,
     pub memory: MemoryBudget,
-    /// The number of profiles that are of hosts.
     pub hosts: usize,
     /// Entities that were evicted before they were idle, and events whose entity found no room.
     pub dropped: u64,

@@ -75,7 +75,7 @@ impl Erasures {
 
         filing.host_name.take_if(|(time, name)| self.covers([&*name], *time));
         filing.victim.take_if(|(_, host)| self.covers([host.to_string()], UNDATED));
-        // It is treated as one without targets.
+        // A signal is treated as a finding without targets.
         filing
             .signal
             .take_if(|signal| self.covers_finding(&signal.entity, [].into_iter(), signal.time));

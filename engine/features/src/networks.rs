@@ -1,8 +1,8 @@
 //! The public networks that belong to the organization.
 
+use derive_more::Display;
 use domain::Host;
 use ipnet::IpNet;
-use std::fmt;
 use std::net::IpAddr;
 use std::str::FromStr;
 
@@ -16,7 +16,8 @@ pub enum Error {
 }
 
 /// Networks that are internal in addition to the private ranges.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Display)]
+#[display("{}", _0.iter().map(IpNet::to_string).collect::<Vec<_>>().join(","))]
 pub struct InternalNetworks(Vec<IpNet>);
 
 impl InternalNetworks {
@@ -46,11 +47,5 @@ impl FromStr for InternalNetworks {
 
         let items = text.split([',', ' ']).filter(|item| !item.is_empty());
         items.map(parse).collect::<Result<_, _>>().map(Self)
-    }
-}
-
-impl fmt::Display for InternalNetworks {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0.iter().map(IpNet::to_string).collect::<Vec<_>>().join(","))
     }
 }

@@ -14,6 +14,7 @@ use crate::timelines::{PROFILE_SKEW, Timelines};
 use domain::event::{Flow, Protocol};
 use domain::{Endpoint, Timestamp};
 use serde::{Deserialize, Serialize};
+use strum::VariantArray;
 
 /// Window width of the baselines. They cover between half a day and a whole day.
 const HALF_DAY: f64 = 43_200.0;
@@ -78,7 +79,7 @@ const MIN_BASELINE_STARTS: u32 = 100;
 const ROLE_UPDATE_INTERVAL: u32 = 4;
 
 /// A host's inferred role. The discriminants are the values of the window field `src.role`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, VariantArray)]
 #[repr(u8)]
 pub enum HostRole {
     #[default]
@@ -103,19 +104,7 @@ pub enum HostRole {
 
 impl HostRole {
     /// All roles, indexed by discriminant.
-    const ALL: [Self; 11] = [
-        Self::Client,
-        Self::Resolver,
-        Self::Directory,
-        Self::Proxy,
-        Self::Mail,
-        Self::Gateway,
-        Self::Monitoring,
-        Self::Backup,
-        Self::Server,
-        Self::Administration,
-        Self::Scanner,
-    ];
+    const ALL: [Self; 11] = domain::variants();
 
     /// Converts a value of `src.role`, which is a float like every window field.
     pub fn from_value(value: f32) -> Self {

@@ -20,6 +20,7 @@ use models::block::{HISTORY_TOKENS, History, Token};
 use models::tokens;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use strum::VariantArray;
 
 /// Format version of an entry. Bump it whenever a table's state or its meaning changes. Entries of
 /// another version are rejected, and their entities start cold.
@@ -53,7 +54,7 @@ pub enum Error {
 }
 
 /// The table that an entry belongs to. The discriminants are persisted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, VariantArray)]
 #[repr(u8)]
 pub enum StateKind {
     /// The full state of a recently active source, which here is an entity that initiates events.
@@ -138,48 +139,7 @@ pub enum StateKind {
 
 impl StateKind {
     /// All kinds, indexed by discriminant.
-    pub const ALL: [Self; 40] = [
-        Self::Source,
-        Self::Compact,
-        Self::Pair,
-        Self::PortsOnHost,
-        Self::Subdomains,
-        Self::Agents,
-        Self::Repeats,
-        Self::Destination,
-        Self::Account,
-        Self::LogonSource,
-        Self::Novelty,
-        Self::Site,
-        Self::Prevalence,
-        Self::HostProfile,
-        Self::FailureReports,
-        Self::Habits,
-        Self::Presence,
-        Self::WindowProfile,
-        Self::Popularity,
-        Self::Attempts,
-        Self::LogonHistory,
-        Self::PrincipalProfile,
-        Self::PrincipalWindows,
-        Self::FloodMeter,
-        Self::WatchedNetwork,
-        Self::EntityValues,
-        Self::SiteValues,
-        Self::Taint,
-        Self::WorkloadKey,
-        Self::Activity,
-        Self::Routine,
-        Self::WebScript,
-        Self::WebClient,
-        Self::Client,
-        Self::Address,
-        Self::Contact,
-        Self::SiteTraits,
-        Self::ProcessTree,
-        Self::HostPeak,
-        Self::SitePeaks,
-    ];
+    pub const ALL: [Self; 40] = domain::variants();
 
     pub fn from_u8(number: u8) -> Option<Self> {
         Self::ALL.get(usize::from(number)).copied()

@@ -5,6 +5,7 @@
 
 use domain::event::AuthOutcome;
 use domain::{Body, Event};
+use smart_default::SmartDefault;
 
 /// Prefix of a window field's name in a rule.
 pub const WINDOW_PREFIX: &str = "window.";
@@ -307,16 +308,11 @@ impl WindowField {
 }
 
 /// One event's window values, in the order of [`WINDOW_FIELDS`]. Fields that do not apply are 0.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, SmartDefault)]
 pub struct WindowValues {
     /// The values, each in its field's native unit.
+    #[default([0.0; WINDOW_FIELDS.len()])]
     pub values: [f32; WINDOW_FIELDS.len()],
-}
-
-impl Default for WindowValues {
-    fn default() -> Self {
-        Self { values: [0.0; WINDOW_FIELDS.len()] }
-    }
 }
 
 impl WindowValues {

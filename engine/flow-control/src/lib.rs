@@ -1,5 +1,5 @@
-//! Flow control and fault tolerance as pure state machines: credit-based backpressure, admission
-//! control, log reordering, scatter-gather, circuit breaking and supervision.
+//! Flow control and fault tolerance as pure state machines: load shedding, log reordering,
+//! scatter-gather, circuit breaking and supervision.
 //!
 //! Nothing here reads a clock: callers pass `now`, the monotonic time since the node started. The
 //! actors, threads and channels that drive these machines are in the `actors` crate.
@@ -8,7 +8,6 @@
 
 pub mod admission;
 pub mod breaker;
-pub mod credits;
 pub mod gather;
 pub mod reorder;
 pub mod supervision;

@@ -3,8 +3,10 @@
 //! Every node lists its children in start order. Nothing here starts an actor.
 
 use crate::supervision::{Restart, Strategy, SupervisorPolicy};
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use strum::IntoStaticStr;
 use utoipa::ToSchema;
 
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -72,8 +74,9 @@ impl TreeSpec {
 }
 
 /// The lifecycle status of a live node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema, IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum LifecycleStatus {
     Starting,
     Up,
@@ -93,15 +96,7 @@ impl LifecycleStatus {
     }
 
     pub const fn name(&self) -> &'static str {
-        match self {
-            Self::Starting => "starting",
-            Self::Up => "up",
-            Self::Restarting => "restarting",
-            Self::Finished => "finished",
-            Self::Down => "down",
-            Self::Suspended => "suspended",
-            Self::Stopped => "stopped",
-        }
+        self.into_str()
     }
 }
 
@@ -118,31 +113,21 @@ pub struct LiveTree {
 }
 
 /// A difference between the live tree and its specification. Path segments are joined by `/`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Display)]
 #[serde(rename_all = "snake_case")]
 pub enum TreeDifference {
+    #[display("{_0} is declared but missing")]
     Missing(String),
+    #[display("{_0} is running but not declared")]
     Undeclared(String),
     /// A worker where a supervisor is declared, or the reverse.
+    #[display("{_0} is not of the declared kind")]
     OtherKind(String),
-    NotUp {
-        path: String,
-        status: LifecycleStatus,
-    },
+    #[display("{path} is {}", status.name())]
+    NotUp { path: String, status: LifecycleStatus },
     /// The node's children are not in the declared order.
+    #[display("{_0} has children out of the declared order")]
     OtherOrder(String),
-}
-
-impl fmt::Display for TreeDifference {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Missing(path) => write!(f, "{path} is declared but missing"),
-            Self::Undeclared(path) => write!(f, "{path} is running but not declared"),
-            Self::OtherKind(path) => write!(f, "{path} is not of the declared kind"),
-            Self::NotUp { path, status } => write!(f, "{path} is {}", status.name()),
-            Self::OtherOrder(path) => write!(f, "{path} has children out of the declared order"),
-        }
-    }
 }
 
 /// Returns the differences between `declared` and `live`. Temporary and transient children may be

@@ -57,6 +57,7 @@ use features::server_names;
 use rules::Chains;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use strum::IntoStaticStr;
 use subjects::{Names, Subjects};
 
 /// Minimum number of internal hosts that an external entity must reach to get its own incident.
@@ -74,7 +75,8 @@ pub const MAX_REASONS: usize = 5;
 const MAX_PAUSE_SECS: f64 = weak_signals::WINDOW_SECS;
 
 /// A set of finding classes that call for the same response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub(crate) enum ClassFamily {
     Reconnaissance,
     Credentials,
@@ -111,15 +113,7 @@ impl ClassFamily {
     }
 
     const fn name(self) -> &'static str {
-        match self {
-            Self::Reconnaissance => "reconnaissance",
-            Self::Credentials => "credentials",
-            Self::Compromise => "compromise",
-            Self::Misuse => "misuse",
-            Self::Signature => "signature",
-            Self::Unusual => "unusual",
-            Self::Intrusion => "intrusion",
-        }
+        self.into_str()
     }
 }
 

@@ -1,8 +1,8 @@
 //! The IDs of incidents and comments.
 
+use derive_more::Display;
 use domain::{Finding, FindingId, Text};
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
 
@@ -16,8 +16,9 @@ const GENERATION_BITS: u32 = 4;
 /// It begins like the ID of the finding that opened the incident, its *anchor*. An ID may be shown
 /// before it is stored, and another node may then store a different one. The anchor still leads
 /// from the shown ID to the incident.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
 #[serde(into = "String", try_from = "String")]
+#[display("inc-{_0:012x}")]
 pub struct IncidentId(u64);
 
 impl IncidentId {
@@ -82,12 +83,6 @@ fn parse_digits(digits: &str) -> Option<u64> {
     u64::from_str_radix(digits, 16).ok().filter(|_| is_valid)
 }
 
-impl fmt::Display for IncidentId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "inc-{:012x}", self.0)
-    }
-}
-
 /// A text that is not the expected kind of ID.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ParseIdError {
@@ -127,19 +122,14 @@ impl TryFrom<String> for IncidentId {
 }
 
 /// A comment's ID: twelve hexadecimal digits that are unique within its incident.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
 #[serde(into = "String", try_from = "String")]
+#[display("{_0:012x}")]
 pub struct CommentId(u64);
 
 impl CommentId {
     pub(crate) const fn from_hash(hash: u128) -> Self {
         Self((hash >> (u128::BITS - ID_BITS)) as u64)
-    }
-}
-
-impl fmt::Display for CommentId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:012x}", self.0)
     }
 }
 

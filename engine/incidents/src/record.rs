@@ -11,6 +11,7 @@ use coordination::findings::limits::MAX_ASSIGNEE_BYTES;
 use crdts::{CvRDT, LWWReg, VClock};
 use domain::{FindingId, Severity, Text, Timestamp, codec};
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 
 /// A finding's ID for its membership, and a hash for other records.
 pub type RecordKey = u128;
@@ -21,8 +22,11 @@ pub const MAX_COMMENT_BYTES: usize = 4_096;
 const MAX_RECORD_BYTES: usize = MAX_COMMENT_BYTES + 4 * MAX_ASSIGNEE_BYTES;
 
 /// Why an incident was closed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantArray,
+)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ClosingReason {
     /// An attack that has been handled.
     TruePositive,
@@ -35,23 +39,11 @@ pub enum ClosingReason {
 }
 
 impl ClosingReason {
-    pub const ALL: [Self; 5] = [
-        Self::TruePositive,
-        Self::FalsePositive,
-        Self::Expected,
-        Self::Duplicate,
-        Self::Undetermined,
-    ];
+    pub const ALL: [Self; 5] = domain::variants();
 
     /// Returns the name in JSON and on the command line.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::TruePositive => "true_positive",
-            Self::FalsePositive => "false_positive",
-            Self::Expected => "expected",
-            Self::Duplicate => "duplicate",
-            Self::Undetermined => "undetermined",
-        }
+        self.into_str()
     }
 
     /// Parses a name, with an underscore or a hyphen.

@@ -10,6 +10,7 @@ use coordination::findings::limits::MAX_RECORDS;
 use crdts::LWWReg;
 use domain::FindingId;
 use domain::entity::hash_bytes;
+use smart_default::SmartDefault;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The ranges of keys that have a digest.
@@ -21,19 +22,14 @@ const BUCKET_SHIFT: u32 = u128::BITS - BUCKETS.ilog2();
 const CAPACITY: usize = 5 * MAX_RECORDS;
 
 /// All records of a node or a local store. Merges commute, associate and are idempotent.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, SmartDefault)]
 pub struct Records {
     all: BTreeMap<RecordKey, Record>,
     /// The XOR of the hashes in each bucket.
+    #[default(vec![0; BUCKETS])]
     digests: Vec<u64>,
     /// The further records of the replica that this one is a part of.
     omitted: usize,
-}
-
-impl Default for Records {
-    fn default() -> Self {
-        Self { all: BTreeMap::new(), digests: vec![0; BUCKETS], omitted: 0 }
-    }
 }
 
 impl FromIterator<Record> for Records {

@@ -15,21 +15,17 @@ use domain::entropy::mix64;
 use domain::{Filing, Filings, FindingId, Timestamp};
 use erasure::Erasures;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::str::FromStr;
 
 /// The time without a new finding after which background settles.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, SmartDefault)]
 pub struct QuietPeriod {
     /// Infinite if background never settles.
+    #[default(7.0 * 86_400.0)]
     pub secs: f64,
-}
-
-impl Default for QuietPeriod {
-    fn default() -> Self {
-        Self { secs: 7.0 * 86_400.0 }
-    }
 }
 
 /// A text that denotes no [`QuietPeriod`].

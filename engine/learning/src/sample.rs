@@ -63,11 +63,6 @@ impl TrainingSample {
         }
     }
 
-    /// Returns the number of rows seen per class.
-    pub fn seen(&self) -> BTreeMap<EventClass, u64> {
-        self.classes.iter().map(|(&class, rows)| (class, rows.seen)).collect()
-    }
-
     /// Returns the number of rows seen in the largest class.
     pub fn max_seen(&self) -> u64 {
         self.classes.values().map(|rows| rows.seen).max().unwrap_or(0)

@@ -126,14 +126,6 @@ impl Encoder {
         self.numeric.len() + self.categories.len()
     }
 
-    pub fn numeric(&self) -> usize {
-        self.numeric.len()
-    }
-
-    pub fn rows(&self) -> u64 {
-        self.rows
-    }
-
     pub fn is_compatible(&self, schema: &Schema) -> bool {
         self.numeric.len() == schema.numeric.len()
             && self.categories.len() == schema.categories.len()

@@ -33,7 +33,6 @@ impl PretrainedModels {
         Ok(Self { destinations: DestinationModel::default(), processes, is_custom: true })
     }
 
-    /// Returns the models in a bundle, if it has any.
     pub fn from_bundle(bundle: &Bundle) -> Result<Option<Self>, Error> {
         let Some(bytes) = &bundle.pretrained else { return Ok(None) };
         let models: Self = codec::decode(FORMAT, bytes)?;

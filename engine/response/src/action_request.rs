@@ -1,14 +1,15 @@
 //! Action requests, which a run issues to have one agent execute one command.
 
 use crate::document::{Agent, Command, Target};
+use derive_more::Display;
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
-use std::fmt;
 
 /// The idempotency key of an action request: 32 hex digits derived from the run, step and loop
 /// iteration. It is stable across restarts, and actuators apply each key once.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display)]
 #[serde(transparent)]
+#[display("{_0}")]
 pub struct ActionKey(Text);
 
 impl ActionKey {
@@ -23,12 +24,6 @@ impl ActionKey {
 
     pub fn as_str(&self) -> &str {
         &self.0
-    }
-}
-
-impl fmt::Display for ActionKey {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
     }
 }
 

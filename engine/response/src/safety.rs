@@ -13,8 +13,10 @@ mod url;
 
 pub(crate) use address::{format_net, is_single, overlaps};
 pub use budget::EffectBudget;
+use derive_more::Display;
 pub use entry::ProtectedEntry;
 pub(crate) use entry::is_host_name;
+use smart_default::SmartDefault;
 pub(crate) use url::host;
 pub use url::is_loopback;
 
@@ -22,7 +24,6 @@ use domain::Text;
 use identity::{PrincipalArn, local_name, may_be_same_host};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::net::IpAddr;
 
 /// Lowercase names of accounts whose loss would lock everyone out or break a domain.
@@ -41,15 +42,20 @@ const SYSTEM_ACCOUNTS: [&str; 10] = [
 
 /// A resource that an effect would lock, isolate or block. This is not the recipient of the
 /// request: a gateway may be instructed to block others while being protected itself.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Display)]
 pub enum AffectedResource {
+    #[display("{_0}")]
     Address(IpAddr),
+    #[display("{}", format_net(*_0))]
     Network(IpNet),
     /// An account: `anna`, `CORP\anna`, `anna@corp.example`, a Windows SID or an AWS ARN.
+    #[display("account {_0:?}")]
     Account(Text),
     /// A host, by name or address.
+    #[display("host {_0:?}")]
     Host(Text),
     /// The host behind a URL.
+    #[display("{_0:?}")]
     Url(Text),
 }
 
@@ -71,22 +77,10 @@ impl AffectedResource {
     }
 }
 
-impl fmt::Display for AffectedResource {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Address(address) => write!(f, "{address}"),
-            Self::Network(network) => f.write_str(&format_net(*network)),
-            Self::Account(text) => write!(f, "account {text:?}"),
-            Self::Host(text) => write!(f, "host {text:?}"),
-            Self::Url(text) => write!(f, "{text:?}"),
-        }
-    }
-}
-
 /// A site's protected resources and its limits on responses.
 ///
 /// Each list entry is an address, a network or a host name.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 #[serde(default, deny_unknown_fields)]
 pub struct SafetyPolicy {
     /// The operators' own addresses. If these were blocked, the operators could not undo the block.
@@ -109,38 +103,21 @@ pub struct SafetyPolicy {
     /// Built-in system accounts that may be locked anyway.
     pub lockable: Vec<Text>,
     /// Shortest IPv4 prefix that may be blocked. 32 is a single address.
+    #[default(32)]
     pub ipv4_prefix: u8,
     /// Shortest IPv6 prefix that may be blocked. 64 is one customer's network.
+    #[default(64)]
     pub ipv6_prefix: u8,
     /// Maximum effects per hour across all runs.
+    // An operator can still review and undo this many within the hour.
+    #[default(100)]
     pub effects_per_hour: u32,
     /// Maximum effects per hour for each playbook.
+    #[default(40)]
     pub effects_per_playbook: u32,
     /// A protected name whose addresses the caller does not know. Any address may be one of them.
     #[serde(skip)]
     pub unresolved: Option<Text>,
-}
-
-impl Default for SafetyPolicy {
-    fn default() -> Self {
-        Self {
-            operators: Vec::new(),
-            nodes: Vec::new(),
-            gateways: Vec::new(),
-            proxies: Vec::new(),
-            resolvers: Vec::new(),
-            actuators: Vec::new(),
-            others: Vec::new(),
-            accounts: Vec::new(),
-            lockable: Vec::new(),
-            ipv4_prefix: 32,
-            ipv6_prefix: 64,
-            // An operator can still review and undo this many within the hour.
-            effects_per_hour: 100,
-            effects_per_playbook: 40,
-            unresolved: None,
-        }
-    }
 }
 
 /// The reason that the safety policy forbids an action.

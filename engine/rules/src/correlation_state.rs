@@ -95,7 +95,6 @@ pub struct CorrelationStates {
     losses: CorrelationLosses,
 }
 
-/// Returns the entry limit for a group of this correlation.
 pub fn group_entry_limit(correlation: &CompiledCorrelation) -> usize {
     let thresholds = correlation.condition.predicates.iter().map(|&(_, threshold)| threshold);
     let highest = thresholds.fold(0.0, f64::max);

@@ -303,11 +303,6 @@ impl RuleSet {
         self
     }
 
-    /// Returns a hash of all rules, including the built-in ones, but not of their file names.
-    pub fn version(&self) -> &str {
-        &self.version
-    }
-
     /// Returns the [`Self::version`] that the set would have with these rules disabled.
     pub fn version_without(&self, disabled: &BTreeSet<String>) -> Text {
         let disabled: Vec<&str> =

@@ -297,7 +297,6 @@ fn has_id(incident: &IncidentRecord, prefix: &str) -> bool {
     incident.aliases.iter().chain([&incident.id]).any(|id| id.to_string().starts_with(prefix))
 }
 
-/// Returns the findings of the incidents that are wanted.
 fn findings_of(
     list: &IncidentList,
     is_wanted: impl Fn(&IncidentRecord) -> bool,

@@ -3,6 +3,7 @@
 
 use domain::entropy::Rng;
 use std::collections::BTreeMap;
+use strum::VariantArray;
 
 /// Length of an oversized line. It exceeds the record size limit, so a parser must reject it.
 pub const OVERSIZED_LEN: usize = domain::limits::MAX_RECORD_BYTES + 4_096;
@@ -10,7 +11,7 @@ pub const OVERSIZED_LEN: usize = domain::limits::MAX_RECORD_BYTES + 4_096;
 /// Number of lines by which an out-of-order line is delayed.
 const DELAY_LINES: usize = 5;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, VariantArray)]
 pub enum Damage {
     /// The line is replaced with random binary data.
     Garbage,
@@ -34,19 +35,7 @@ pub enum Damage {
 }
 
 impl Damage {
-    pub const ALL: [Self; 11] = [
-        Self::Garbage,
-        Self::Truncated,
-        Self::ColumnMissing,
-        Self::ColumnExtra,
-        Self::InvalidUtf8,
-        Self::NotANumber,
-        Self::Negative,
-        Self::Backwards,
-        Self::Giant,
-        Self::OtherFormat,
-        Self::Blank,
-    ];
+    pub const ALL: [Self; 11] = domain::variants();
 }
 
 /// A corrupted log and a summary of the damage.

@@ -23,10 +23,11 @@ thread_local! {
 }
 
 /// The location of an input.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::From)]
 pub enum InputLocation {
     Stdin,
     File(PathBuf),
+    #[from]
     Member(Member),
 }
 
@@ -54,12 +55,6 @@ impl PartialEq for Member {
 }
 
 impl Eq for Member {}
-
-impl From<Member> for InputLocation {
-    fn from(member: Member) -> Self {
-        Self::Member(member)
-    }
-}
 
 impl InputLocation {
     /// Returns the path from which the input is read.

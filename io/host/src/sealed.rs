@@ -1,7 +1,7 @@
 //! Files of a node's state, which the vault above their path may encrypt.
 //!
-//! A *sealed* file is an encrypted one. A file is *stale* if the vault's policy requires it to be
-//! sealed, and it is plain or has an earlier key version.
+//! A file is *stale* if the vault's policy requires it to be sealed, and it is plain or has an
+//! earlier key version.
 //!
 //! Reads accept plain and sealed files. All changes must go through this module, so that [`reseal`]
 //! can migrate files while they are in use.

@@ -5,13 +5,16 @@ use domain::Timestamp;
 use jiff::tz::{Offset, TimeZone};
 use parsers::{DecoderOptions, ZoneRules};
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::str::FromStr;
 
 /// A fixed offset such as `-05:00`, or an IANA zone such as `America/New_York`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 #[serde(try_from = "String", into = "String")]
 pub struct Timezone {
+    #[default("UTC".into())]
     name: String,
+    #[default(TimeZone::UTC)]
     rules: TimeZone,
     /// Whether a user has named the zone, as opposed to the default of UTC.
     is_configured: bool,
@@ -43,12 +46,6 @@ impl Timezone {
         options.utc_offset_seconds = self.offset_at(now);
         options.is_zone_configured = self.is_configured;
         options.zone = (!self.is_fixed()).then(|| ZoneRules { rules: self.rules.clone(), now });
-    }
-}
-
-impl Default for Timezone {
-    fn default() -> Self {
-        Self { name: "UTC".into(), rules: TimeZone::UTC, is_configured: false }
     }
 }
 

@@ -12,7 +12,6 @@ use rustls::pki_types::{
 };
 use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::path::Path;
 use std::sync::Arc;
 use utoipa::ToSchema;
@@ -24,8 +23,9 @@ pub fn crypto_provider() -> rustls::crypto::CryptoProvider {
 }
 
 /// The TLS settings for one destination. By default, the CAs of the node's system are trusted.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema, derive_more::Debug)]
 #[serde(default, deny_unknown_fields)]
+#[debug("TlsOptions({:?})", self.pin)]
 pub struct TlsOptions {
     /// Further CA certificates to trust, in PEM.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -43,12 +43,6 @@ pub struct TlsOptions {
     /// Whether `authorities` replace the system's CAs.
     #[serde(skip)]
     pub is_exclusive: bool,
-}
-
-impl fmt::Debug for TlsOptions {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("TlsOptions").field("pin", &self.pin).finish_non_exhaustive()
-    }
 }
 
 /// The PEM files for the fields of [`TlsOptions`] with the same names.

@@ -23,6 +23,8 @@ pub use crate::snapshot::Snapshot;
 const COPY_CACHE_BYTES: usize = 16 << 20;
 
 /// A database file locked by this process. Readers run concurrently with the single writer.
+#[derive(derive_more::Debug)]
+#[debug("Database({:?})", self.0.path())]
 pub struct Database(Arc<Shared>);
 
 struct Shared {
@@ -213,12 +215,6 @@ impl Database {
             self.0.failed.store(true, Ordering::Release);
         }
         result
-    }
-}
-
-impl std::fmt::Debug for Database {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Database").field(&self.0.path()).finish()
     }
 }
 

@@ -4,18 +4,12 @@ use redb::ReadTransaction;
 use std::sync::Arc;
 
 /// A read transaction, which keeps its file open.
+#[derive(derive_more::Deref)]
 pub struct Snapshot {
+    #[deref]
     pub(crate) txn: ReadTransaction,
     /// The file that `txn` reads. A rewrite replaces the database's file with a new one.
     pub(crate) _file: Arc<dyn Send + Sync>,
-}
-
-impl std::ops::Deref for Snapshot {
-    type Target = ReadTransaction;
-
-    fn deref(&self) -> &ReadTransaction {
-        &self.txn
-    }
 }
 
 #[cfg(test)]

@@ -2,21 +2,16 @@
 
 use crate::Error;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use derive_more::Display;
 use ring::aead::{AES_256_GCM, LessSafeKey, UnboundKey};
 use ring::rand::{SecureRandom as _, SystemRandom};
-use std::fmt;
 
 pub(crate) type KeyBytes = [u8; 32];
 
 /// A one-way fingerprint of a master key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display)]
+#[display("{:016x}", u64::from_be_bytes(*_0))]
 pub struct KeyId(pub(crate) [u8; 8]);
-
-impl fmt::Display for KeyId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:016x}", u64::from_be_bytes(self.0))
-    }
-}
 
 /// The current master key, followed by earlier ones that are only used for reading.
 #[derive(Clone, Debug, Default)]

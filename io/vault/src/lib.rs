@@ -123,7 +123,8 @@ pub trait OpenFile: Send + Sync {
 }
 
 /// The current policy of a node's directories.
-#[derive(Default)]
+#[derive(Default, derive_more::Debug)]
+#[debug("Vault({:?})", self.policy())]
 pub struct Vault {
     policy: Mutex<Arc<Policy>>,
     /// Shared by writers, and exclusive for a change of the policy or a migrated file's rename.
@@ -185,11 +186,5 @@ impl Vault {
 
     pub fn open_files(&self) -> Vec<Weak<dyn OpenFile>> {
         lock(&self.open_files).clone()
-    }
-}
-
-impl std::fmt::Debug for Vault {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_tuple("Vault").field(&self.policy()).finish()
     }
 }

@@ -52,7 +52,6 @@ pub fn size(length: [u8; LENGTH_BYTES]) -> usize {
     u32::from_le_bytes(length) as usize + FRAMING
 }
 
-/// Returns a file with this content.
 pub fn encode(key: &FileKey, content: &[u8]) -> Vec<u8> {
     // Empty content also gets a record, which carries the `LAST` mark.
     let count = content.len().div_ceil(CHUNK_BYTES).max(1);

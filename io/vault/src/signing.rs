@@ -2,9 +2,9 @@
 
 use crate::Error;
 use crate::keys::{parse_hex, parse_keys};
+use derive_more::Display;
 use formatting::hex;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair as _, UnparsedPublicKey};
-use std::fmt;
 use std::str::FromStr;
 
 /// Precedes the hash, so that a signature cannot be used for anything else.
@@ -23,11 +23,13 @@ pub enum ParseError {
 pub struct SigningKey(Ed25519KeyPair);
 
 /// The Ed25519 key that identifies a signer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display)]
+#[display("{}", hex(_0))]
 pub struct PublicKey([u8; 32]);
 
 /// A signature with its signer. Its text form is `PUBLIC_KEY:SIGNATURE` in hex.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display)]
+#[display("{}:{}{}", self.signer, hex(&self.halves[0]), hex(&self.halves[1]))]
 pub struct Signature {
     pub signer: PublicKey,
     /// The 64 bytes of the signature, split so that the parser of 32-byte keys can read them.
@@ -62,23 +64,11 @@ impl Signature {
     }
 }
 
-impl fmt::Display for PublicKey {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&hex(&self.0))
-    }
-}
-
 impl FromStr for PublicKey {
     type Err = ParseError;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         parse_hex(text).map(Self).ok_or(ParseError::PublicKey)
-    }
-}
-
-impl fmt::Display for Signature {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}{}", self.signer, hex(&self.halves[0]), hex(&self.halves[1]))
     }
 }
 

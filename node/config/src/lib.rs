@@ -22,6 +22,7 @@ use ingest::{kafka, nats, netflow, s3, syslog};
 use models::calibration::Budget;
 use observability::export;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 use std::path::PathBuf;
@@ -161,10 +162,11 @@ pub struct LogsConfig {
 }
 
 /// The `[detection]` section.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct DetectionConfig {
     /// The false positive budget: `N/million`, `N/day` or `N%`. Defaults to `10/million`.
+    #[default(Budget::PerMillion(10.0))]
     pub budget: Budget,
     /// The accepted false incidents from the window models, per 100 hosts per day. Each pretrained
     /// model may add half as many. Defaults to 1.
@@ -187,22 +189,6 @@ pub struct DetectionConfig {
     pub capacity: Option<NonZeroU64>,
 }
 
-impl Default for DetectionConfig {
-    fn default() -> Self {
-        Self {
-            budget: Budget::PerMillion(10.0),
-            incident_budget: IncidentBudget::default(),
-            report_generic_anomalies: false,
-            rules: Vec::new(),
-            indicators: Vec::new(),
-            output: None,
-            shards: 0,
-            seed: 0,
-            capacity: None,
-        }
-    }
-}
-
 /// The `[threats]` section, which configures the replicated findings.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -213,18 +199,13 @@ pub struct FindingsConfig {
 }
 
 /// The `[sources]` section.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct SourcesConfig {
     /// The shortest pause, in seconds, after which a source counts as silent. Defaults to 900. Use
     /// the same value on all nodes.
+    #[default(900)]
     pub min_silence_secs: u64,
-}
-
-impl Default for SourcesConfig {
-    fn default() -> Self {
-        Self { min_silence_secs: 900 }
-    }
 }
 
 /// The `[tls]` section: paths of PEM files.

@@ -146,7 +146,7 @@ impl ShardDispatcher {
 
     /// Like [`Self::dispatch`], with the identity site's values for the logons at these offsets.
     ///
-    /// Its values are applied to the windows that were computed locally.
+    /// The identity site's values are applied to the windows that were computed locally.
     pub async fn dispatch_with(
         &mut self,
         mut batch: EventBatch,

@@ -66,7 +66,6 @@ pub struct ExplainOptions {
     pub verify: bool,
 }
 
-/// Explains the stored verdicts of a finding, if there are any.
 pub fn explain(
     store: &Store,
     id: FindingId,

@@ -2,9 +2,22 @@
 
 use super::{FaultFamily, WorldKind};
 use serde::{Deserialize, Serialize};
+use strum::VariantArray;
 
 /// A kind of fault.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Serialize,
+    Deserialize,
+    VariantArray,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum FaultKind {
     /// No traffic passes between the sides.
@@ -81,42 +94,7 @@ pub enum FaultKind {
 }
 
 impl FaultKind {
-    pub const ALL: [Self; 34] = [
-        Self::Partition,
-        Self::Flap,
-        Self::Delay,
-        Self::Loss,
-        Self::Duplicate,
-        Self::Reorder,
-        Self::Bandwidth,
-        Self::Clog,
-        Self::Reset,
-        Self::HalfOpen,
-        Self::Kill,
-        Self::Pause,
-        Self::PowerCut,
-        Self::DiskSlow,
-        Self::DiskError,
-        Self::DiskFull,
-        Self::DiskRot,
-        Self::DiskLost,
-        Self::ClockStep,
-        Self::ClockDrift,
-        Self::ActorKill,
-        Self::ActorHang,
-        Self::Burst,
-        Self::BadInput,
-        Self::BrokenModel,
-        Self::Drain,
-        Self::Intruders,
-        Self::NewCertificates,
-        Self::Corrupt,
-        Self::CpuLimit,
-        Self::MemoryLimit,
-        Self::Upgrade,
-        Self::DoubleStart,
-        Self::Zombie,
-    ];
+    pub const ALL: [Self; 34] = domain::variants();
 
     pub const fn family(self) -> FaultFamily {
         match self {
@@ -207,9 +185,12 @@ impl FaultKind {
     /// there are excluded.
     pub const fn is_sampled_in(self, world: WorldKind) -> bool {
         match self {
-            Self::Reorder | Self::MemoryLimit | Self::DoubleStart => {
-                matches!(world, WorldKind::Processes)
-            }
+            Self::Duplicate
+            | Self::Reorder
+            | Self::Corrupt
+            | Self::CpuLimit
+            | Self::MemoryLimit
+            | Self::DoubleStart => matches!(world, WorldKind::Processes),
             // An upgrade needs an explicitly given older binary. A model rollback depends on a
             // region's statistics over a period in which few other faults may affect it.
             Self::Upgrade | Self::BrokenModel => false,

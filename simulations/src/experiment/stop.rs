@@ -1,8 +1,8 @@
 //! Limits that abort an experiment before it uses too much of the host's time or memory.
 
 use super::units;
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::str::FromStr;
 use std::time::{Duration, Instant};
 
@@ -37,12 +37,15 @@ impl StopConditions {
 }
 
 /// A resource limit, such as `wall > 10m`, `host_free_mem < 2GiB` or `rss_node > 1GiB`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display)]
 pub enum Limit {
+    #[display("wall > {}", units::format(*_0))]
     Wall(Duration),
     /// Minimum available host memory, in bytes.
+    #[display("host_free_mem < {}", format_bytes(*_0))]
     HostFree(u64),
     /// Maximum resident memory of a node, in bytes.
+    #[display("rss_node > {}", format_bytes(*_0))]
     Node(u64),
 }
 
@@ -62,16 +65,6 @@ impl FromStr for Limit {
             ("host_free_mem", false) => Ok(Self::HostFree(parse_bytes(value)?)),
             ("rss_node", true) => Ok(Self::Node(parse_bytes(value)?)),
             _ => Err(invalid()),
-        }
-    }
-}
-
-impl fmt::Display for Limit {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Wall(max) => write!(f, "wall > {}", units::format(*max)),
-            Self::HostFree(min) => write!(f, "host_free_mem < {}", format_bytes(*min)),
-            Self::Node(max) => write!(f, "rss_node > {}", format_bytes(*max)),
         }
     }
 }

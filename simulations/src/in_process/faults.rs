@@ -220,7 +220,7 @@ impl InProcessWorld {
     /// Multiplies the clients' request rate by `factor`. Returns like `start_fault`.
     fn burst(&self, factor: f64) -> Option<Vec<usize>> {
         let context = self.client_context.as_ref()?;
-        context.burst.store((factor * 100.0) as u64, Ordering::Relaxed);
+        *lock(&context.burst) = factor;
         Some(Vec::new())
     }
 

@@ -7,6 +7,7 @@
 
 use super::actuators::Effects;
 use crate::committed::{CommittedState, hash_words};
+use crate::experiment::Trigger;
 use crate::journal::{Journal, JournalEvent};
 use crate::plan::Plan;
 use crate::simulator::disk::Disk;
@@ -32,8 +33,8 @@ pub struct Observer {
     pub committed: CommittedState,
     /// Node IDs, by plan index.
     pub ids: Vec<Option<u64>>,
-    /// Nodes that have just installed a snapshot, for faults triggered by that.
-    pub installed: Vec<usize>,
+    /// The votes and snapshots since the last poll, each with its node.
+    pub triggers: Vec<(Trigger, usize)>,
     /// Number of durability promises verified against the disks.
     pub promises: u64,
     /// Whether every node was running at the last poll.
@@ -50,7 +51,7 @@ impl Observer {
             started: None,
             journal: Journal::default(),
             committed: CommittedState::default(),
-            installed: Vec::new(),
+            triggers: Vec::new(),
             promises: 0,
             are_all_nodes_up: false,
         }
@@ -236,17 +237,19 @@ impl RaftObserver for LogObserver {
     }
 
     /// Continues the hash chain from its value at `index`, since a snapshot skips those entries.
-    /// `Sometimes` notes that the run has reached this rare situation.
     fn on_snapshot_installed(&self, index: u64, _: &ControlLog) {
         let mut observer = lock(&self.observer);
         let chain = observer.committed.chain_at(index);
         *lock(&self.chain) = chain;
         observer.record(self.node, JournalEvent::Installed { index, chain });
         observer.record(self.node, JournalEvent::Sometimes("snapshot-installed"));
-        observer.installed.push(self.node);
+        observer.triggers.push((Trigger::Snapshot, self.node));
     }
 
     fn on_promise(&self, promise: Promise) {
+        if matches!(promise, Promise::Vote { .. }) {
+            lock(&self.observer).triggers.push((Trigger::Vote, self.node));
+        }
         if !self.is_durable(promise) {
             let message = format!("acknowledged state would be lost in a power cut: {promise:?}");
             lock(&self.observer)

@@ -136,7 +136,7 @@ impl VerdictObserver for VerdictRecorder {
                 host,
                 truth,
                 voted: verdict.votes.iter().filter(|vote| voted(&vote.ballot)).count() as u32,
-                by: verdict.source.into(),
+                by: verdict.source,
                 flagged: verdict.flagged,
             };
 

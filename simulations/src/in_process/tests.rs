@@ -3,7 +3,6 @@
 use super::*;
 use crate::experiment::Experiment;
 use crate::invariants::CheckResult;
-use crate::journal::Decider;
 use crate::plan::expand;
 use crate::run::{Run, RunVerdict};
 
@@ -148,12 +147,15 @@ fn rules_take_over_only_while_detectors_hang() {
             |found: &CheckResult| matches!(found, CheckResult::Held(checked) if *checked >= min);
         assert!(found.is_some_and(|(_, found)| checked(found)), "{invariant}: {found:?}");
     }
-    let by = |source: Decider, from: Micros, to: Micros| {
+    let by = |source: domain::VerdictSource, from: Micros, to: Micros| {
         let verdicts = run.journal.entries.iter().filter(|e| (from..to).contains(&e.at));
         verdicts.filter(|e| matches!(e.event, JournalEvent::Verdict(v) if v.by == source)).count()
     };
-    assert!(by(Decider::Ml, 0, 4 * SECOND) > 10 && by(Decider::Rules, 5 * SECOND, 9 * SECOND) > 10);
-    assert_eq!(by(Decider::Rules, 0, 4 * SECOND), 0, "all detectors respond");
+    assert!(
+        by(domain::VerdictSource::Ml, 0, 4 * SECOND) > 10
+            && by(domain::VerdictSource::Rules, 5 * SECOND, 9 * SECOND) > 10
+    );
+    assert_eq!(by(domain::VerdictSource::Rules, 0, 4 * SECOND), 0, "all detectors respond");
 }
 
 /// Closed findings are garbage-collected after three seconds.
@@ -250,4 +252,14 @@ fn library_experiments_pass_their_first_seed() {
             assert_eq!(run.verdict(), RunVerdict::Pass, "{name}: {problems:?}");
         }
     }
+}
+
+#[test]
+fn vote_triggers_a_fault() {
+    let faults = "[[fault]]\nkind = 'kill'\nat = '1s'\ntarget = 'role:raft-leader'\n\
+                  [[fault]]\nkind = 'pause'\non = 'vote'\nfor = '1s'\ntarget = 'subject'";
+
+    let run = run_experiment(&(SMALL.replace("20s", "4s").replace("15s", "1s") + faults), 1);
+
+    assert_eq!(run.inconclusive_reasons, Vec::<String>::new());
 }

@@ -1,6 +1,4 @@
 //! T1: a failed actor restarts promptly, and undisturbed supervision trees match the declared tree.
-//!
-//! `Held` carries the number of restarts checked.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;

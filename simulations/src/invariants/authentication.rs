@@ -11,7 +11,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 /// Checks each `Intrusion` in a simulated run's journal: a deliberate attempt to reach a node with
-/// invalid credentials. `None` skips the other entries.
+/// invalid credentials.
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match entry.event {
         JournalEvent::Intrusion { credential, served: true } => {

@@ -28,7 +28,6 @@ const fn kind(operation: &Operation) -> &'static str {
     }
 }
 
-/// Checks the journal of a finished run. `Held` carries the number of cases that were verified.
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let Some(healed) = case.healed_at() else { return CheckResult::Held(0) };
     let deadline = (healed + case.bound).min(case.plan.end());

@@ -4,7 +4,7 @@
 //! no longer by the fallback to rules. `Held` counts the cases checked.
 
 use super::{CheckContext, CheckResult, Invariant};
-use crate::journal::{Decider, JournalEvent};
+use crate::journal::JournalEvent;
 use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
@@ -23,8 +23,10 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         let has_recovered =
             settled.contains(&entry.subject?) && verdict.dispatched >= healed + case.bound;
         has_recovered.then(|| match verdict.by {
-            Decider::Ml => Ok(()),
-            Decider::Rules => Err("only rules score events, although the faults have ended".into()),
+            domain::VerdictSource::Ml => Ok(()),
+            domain::VerdictSource::Rules => {
+                Err("only rules score events, although the faults have ended".into())
+            }
         })
     })
 }
@@ -44,9 +46,9 @@ mod tests {
             .record(0, JournalEvent::Up)
             .at(60_000_000)
             .record(None, JournalEvent::Heals { core: vec![0] });
-        bench.at(71_000_000).record(0, event(Decider::Ml));
+        bench.at(71_000_000).record(0, event(domain::VerdictSource::Ml));
         assert_eq!(bench.check(&INVARIANT), CheckResult::Held(1));
-        bench.record(0, event(Decider::Rules));
+        bench.record(0, event(domain::VerdictSource::Rules));
         assert!(!bench.check(&INVARIANT).is_held());
     }
 }

@@ -1,7 +1,6 @@
 //! I3: a closing covers only the severity that its finding had on the analyst's node.
 //!
-//! A *closing* is an analyst's decision to close a finding, and its *stamp* the unique logical time
-//! of that decision. `ShownClosed` records that a node presented the finding as closed.
+//! `ShownClosed` records that a node presented the finding as closed.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;

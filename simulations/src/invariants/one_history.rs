@@ -1,7 +1,4 @@
 //! R3: all nodes apply the same entries in the same order.
-//!
-//! A `chain` is a hash of all log entries up to an index, and a `digest` a hash of the state after
-//! them.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;

@@ -1,6 +1,4 @@
 //! M3: intact records of a corrupted log are scored, and the rest are quarantined and counted.
-//!
-//! The check returns `None` for the journal entries that do not concern it.
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;

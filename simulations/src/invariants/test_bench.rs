@@ -3,8 +3,7 @@
 use super::{CheckContext, CheckResult, Invariant};
 use crate::experiment::Experiment;
 use crate::journal::{
-    Decider, GroundTruth, Journal, JournalEvent, Operation, OperationResult, PlaybookEvent,
-    VerdictRecord,
+    GroundTruth, Journal, JournalEvent, Operation, OperationResult, PlaybookEvent, VerdictRecord,
 };
 use crate::plan::{MILLI, Micros, Plan, expand};
 
@@ -80,7 +79,7 @@ pub const fn verdict(offset: u64) -> VerdictRecord {
         host: 5,
         truth: GroundTruth::Benign,
         voted: 3,
-        by: Decider::Ml,
+        by: domain::VerdictSource::Ml,
         flagged: false,
     }
 }

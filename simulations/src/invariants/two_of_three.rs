@@ -1,7 +1,7 @@
 //! D3: the ensemble decides if and only if at least two of its voters responded.
 
 use super::{CheckContext, CheckResult, Invariant};
-use crate::journal::{Decider, JournalEvent};
+use crate::journal::JournalEvent;
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "D3",
@@ -10,11 +10,12 @@ pub(super) const INVARIANT: Invariant = Invariant {
     check,
 };
 
-/// Checks every verdict in the journal. The closure returns `None` for other entries.
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match entry.event {
-        JournalEvent::Verdict(verdict) if (verdict.by == Decider::Ml) != (verdict.voted >= 2) => {
-            let by = if verdict.by == Decider::Ml { "models" } else { "rules alone" };
+        JournalEvent::Verdict(verdict)
+            if (verdict.by == domain::VerdictSource::Ml) != (verdict.voted >= 2) =>
+        {
+            let by = if verdict.by == domain::VerdictSource::Ml { "models" } else { "rules alone" };
             Some(Err(format!("the {by} scored an event with {} detector votes", verdict.voted)))
         }
         JournalEvent::Verdict(_) => Some(Ok(())),

@@ -17,18 +17,14 @@ pub enum PlaybookAction {
 #[serde(rename_all = "snake_case")]
 pub enum PlaybookEvent {
     /// A node acknowledged the start of the run.
-    #[serde(rename = "begun")]
     Started,
     /// A user is about to approve the run.
     Approves,
     /// A user is about to request an undo.
-    #[serde(rename = "undoes")]
     UndoRequested,
     /// An integration applied a new effect.
-    #[serde(rename = "did")]
     Applied(PlaybookAction),
     /// An integration removed an effect.
-    #[serde(rename = "undid")]
     Reverted(PlaybookAction),
     /// A node reported success.
     Succeeded,

@@ -4,23 +4,6 @@ use crate::plan::Micros;
 use domain::VerdictSource;
 use serde::Serialize;
 
-/// The component that decided a verdict.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Decider {
-    Ml,
-    Rules,
-}
-
-impl From<VerdictSource> for Decider {
-    fn from(source: VerdictSource) -> Self {
-        match source {
-            VerdictSource::Ml => Self::Ml,
-            VerdictSource::Rules => Self::Rules,
-        }
-    }
-}
-
 /// The true nature of a generated event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -44,7 +27,6 @@ pub struct VerdictRecord {
     /// Time at which the event reached the ingesting node.
     pub taken: Micros,
     /// Time at which the owner admitted the event.
-    #[serde(rename = "dealt")]
     pub dispatched: Micros,
     /// Time at which the owner reached the verdict.
     pub decided: Micros,
@@ -53,8 +35,7 @@ pub struct VerdictRecord {
     pub truth: GroundTruth,
     /// Number of ensemble voters that responded.
     pub voted: u32,
-    pub by: Decider,
+    pub by: VerdictSource,
     /// Whether the event was flagged as malicious.
-    #[serde(rename = "threat")]
     pub flagged: bool,
 }

@@ -54,7 +54,6 @@ fn random_duration(rng: &mut Rng, from: Micros, to: Micros) -> Micros {
 
 /// Picks the run's tuning, core and kinds of faults, and fills its duration with such faults.
 pub(super) fn add_random_faults(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut Rng) {
-    // `buggify` is the experiment's switch for a random tuning.
     if swarm.buggify {
         plan.tuning = random_tuning(&plan.tuning, rng);
     }

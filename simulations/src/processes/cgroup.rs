@@ -49,7 +49,6 @@ impl CpuCgroup {
         self.write(file, time.as_deref().unwrap_or(unlimited))
     }
 
-    /// Returns the number of periods in which the cgroup was throttled.
     pub fn throttled_periods(&self) -> u64 {
         let text = std::fs::read_to_string(self.group.join("cpu.stat")).unwrap_or_default();
         let periods = text.lines().find_map(|line| line.strip_prefix("nr_throttled "));

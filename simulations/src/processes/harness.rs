@@ -3,12 +3,12 @@
 use super::availability::AvailabilityClient;
 use super::bad_disks::DiskFaults;
 use super::capabilities::HostCapabilities;
-use super::clients::Client;
 use super::cluster::Cluster;
 use super::disk::Disk;
 use super::state::SharedState;
 use super::watch::watch;
 use super::{Error, Phase, ProcessOptions, Progress};
+use crate::client::Client;
 use crate::experiment::WorkloadKind;
 use crate::intruders::Intruders;
 use crate::journal::JournalEvent;
@@ -233,15 +233,15 @@ impl<'a> Harness<'a> {
                 transport = self.cluster.new_transport()?;
             }
             let client = Client {
-                number,
+                index: number,
                 workload,
                 index_in_workload,
                 plan: Arc::clone(&plan),
-                shared: Arc::clone(&self.shared),
+                world: self.shared.clone(),
                 transport: Arc::clone(&transport),
-                addresses: Arc::clone(&self.cluster.addresses),
+                addresses: self.cluster.addresses.to_vec(),
             };
-            self.cluster.clients.spawn(client.run());
+            self.cluster.clients.spawn(client.run(crate::plan::SECOND / 4));
         }
         self.start_probes()
     }

@@ -1,5 +1,6 @@
 //! State shared by the harness's tasks: the journal and the latest observations of the nodes.
 
+use crate::client::ClientWorld;
 use crate::experiment::Trigger;
 use crate::journal::{Journal, JournalEvent};
 use crate::plan::Micros;
@@ -97,5 +98,24 @@ impl SharedState {
 
     pub fn observed(&self) -> MutexGuard<'_, ObservedCluster> {
         lock(&self.observed)
+    }
+}
+
+impl ClientWorld for SharedState {
+    fn now(&self) -> Micros {
+        self.recorder.now()
+    }
+
+    fn record(&self, subject: usize, event: JournalEvent) {
+        self.recorder.record(subject, event);
+    }
+
+    fn burst(&self) -> f64 {
+        self.observed().burst
+    }
+
+    fn finding(&self, key: usize) -> Option<FindingId> {
+        let findings = &self.observed().findings;
+        Some(findings[key.checked_rem(findings.len())?])
     }
 }

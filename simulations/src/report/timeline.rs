@@ -2,7 +2,7 @@
 //!
 //! `Acts` gives the number of workloads for which a node holds a valid lease.
 
-use crate::journal::{Decider, JournalEvent};
+use crate::journal::JournalEvent;
 use crate::plan::{Micros, SECOND};
 use crate::run::Run;
 use std::collections::BTreeMap;
@@ -128,8 +128,8 @@ pub fn seconds(run: &Run) -> Vec<SecondStats> {
                 second.max_latency = second.max_latency.max(latency);
             }
             JournalEvent::Verdict(verdict) => match verdict.by {
-                Decider::Ml => second.by_voters += 1,
-                Decider::Rules => second.by_rules += 1,
+                domain::VerdictSource::Ml => second.by_voters += 1,
+                domain::VerdictSource::Rules => second.by_rules += 1,
             },
             _ => {}
         }

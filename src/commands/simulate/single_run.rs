@@ -33,7 +33,6 @@ fn read(path: &Path) -> Result<RunReport> {
 }
 
 pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
-    // `--beside` means that a node has started this process as a background job.
     if arguments.beside {
         background::enter_and_exit_on_stop();
     }

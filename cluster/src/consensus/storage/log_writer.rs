@@ -60,11 +60,12 @@ pub(super) enum WriterMode {
 }
 
 /// The maximum write latency of a simulated disk.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, derive_more::From)]
 pub enum SimulatedLatency {
     /// The current one of the platform's disk.
     #[default]
     OfPlatform,
+    #[from]
     Fixed(Duration),
 }
 
@@ -79,12 +80,6 @@ impl SimulatedLatency {
         if !max.is_zero() {
             sleep(max.mul_f64(Runtime::thread_rng().random())).await;
         }
-    }
-}
-
-impl From<Duration> for SimulatedLatency {
-    fn from(time: Duration) -> Self {
-        Self::Fixed(time)
     }
 }
 

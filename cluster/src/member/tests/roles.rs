@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::transport::{Identity, Role};
-use ::domain::Timestamp;
 
 /// Proposes a command as an operator with this name and role. Returns the reason if the node
 /// rejects it.

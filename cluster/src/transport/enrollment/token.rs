@@ -18,7 +18,8 @@ const CHECKSUM_BYTES: usize = 4;
 const MAX_ADDRESS_BYTES: usize = 260;
 
 /// The 128-bit secret shared by the inviter and the new node.
-#[derive(Clone, Copy, Serialize, Deserialize)]
+#[derive(Clone, Copy, Serialize, Deserialize, derive_more::Debug)]
+#[debug("Secret")]
 pub struct JoinSecret(pub [u8; 16]);
 
 impl JoinSecret {
@@ -27,12 +28,6 @@ impl JoinSecret {
         // `black_box` discourages the compiler from stopping at the first difference.
         let differ = self.0.iter().zip(&other.0).fold(0, |all, (a, b)| all | (a ^ b));
         std::hint::black_box(differ) == 0
-    }
-}
-
-impl fmt::Debug for JoinSecret {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Secret")
     }
 }
 

@@ -22,7 +22,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 /// The BLAKE3 hash of a token's secret.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, derive_more::Debug,
+)]
+#[debug("TokenId({})", self)]
 pub struct TokenId(pub [u8; 32]);
 
 impl TokenId {
@@ -35,12 +38,6 @@ impl fmt::Display for TokenId {
     /// Writes the first twelve hex digits, the short form that users see.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0[..6].iter().try_for_each(|byte| write!(f, "{byte:02x}"))
-    }
-}
-
-impl fmt::Debug for TokenId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "PassId({self})")
     }
 }
 

@@ -5,6 +5,7 @@
 
 use super::limits::{MAX_AUDIT_ENTRIES, MAX_AUDIT_ENTRY_BYTES};
 use super::reply::{ApplyResult, CommandReply, ObjectKind, Rejection, check_name, check_size};
+use derive_more::{From, Into};
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -42,7 +43,7 @@ impl AuditEntry {
 
 /// An audit entry with its place in the chain. It is serialized as a tuple, the form in which
 /// recordings of the terminal console store it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, From, Into)]
 #[serde(from = "NumberedTuple", into = "NumberedTuple")]
 pub struct NumberedAuditEntry {
     /// The position in the chain, from 1.
@@ -52,18 +53,6 @@ pub struct NumberedAuditEntry {
 }
 
 type NumberedTuple = (u64, AuditEntry, ChainHash);
-
-impl From<NumberedTuple> for NumberedAuditEntry {
-    fn from((number, entry, hash): NumberedTuple) -> Self {
-        Self { number, entry, hash }
-    }
-}
-
-impl From<NumberedAuditEntry> for NumberedTuple {
-    fn from(numbered: NumberedAuditEntry) -> Self {
-        (numbered.number, numbered.entry, numbered.hash)
-    }
-}
 
 /// The latest audit entries, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

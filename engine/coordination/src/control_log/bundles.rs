@@ -15,8 +15,10 @@ use domain::Text;
 use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use strum::IntoStaticStr;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum BundleStage {
     /// Registered but not in use.
     Registered,
@@ -28,20 +30,14 @@ pub enum BundleStage {
     Active,
     /// Previously active, then superseded.
     Former,
+    #[strum(serialize = "rolled back")]
     RolledBack,
 }
 
 impl BundleStage {
     /// Returns the stage's name in messages and in JSON.
     pub const fn name(&self) -> &'static str {
-        match self {
-            Self::Registered => "registered",
-            Self::Shadow => "shadow",
-            Self::Canary(_) => "canary",
-            Self::Active => "active",
-            Self::Former => "former",
-            Self::RolledBack => "rolled back",
-        }
+        self.into_str()
     }
 }
 

@@ -7,6 +7,7 @@
 //! A cluster goes through each release in turn, so only what is newer than the previous release
 //! needs a [`Feature`].
 
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use utoipa::ToSchema;
@@ -32,19 +33,28 @@ impl fmt::Display for FeatureLevel {
 }
 
 /// A capability that every member must support before any member uses it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display)]
 pub enum Feature {
     /// Everything that needs no negotiation.
+    #[display("the control log")]
     Base,
     /// The next three decide how the entries of a stored log are applied.
+    #[display("more than 256 users")]
     ManyUsers,
+    #[display("keeping playbook runs that are in effect")]
     LastingRuns,
+    #[display("locks that end sessions")]
     LocksEndSessions,
     /// A cluster that starts on older data analyzes nothing until it has raised its level.
+    #[display("sites")]
     Sites,
+    #[display("channels that quote commands")]
     QuotedCommands,
+    #[display("secret URLs of rules and packs")]
     SourceUrls,
+    #[display("revoking the keys of removed users")]
     RemovalRevokesKeys,
+    #[display("webhooks that subscribe to stalled analysis")]
     StallEvents,
 }
 
@@ -61,22 +71,6 @@ impl Feature {
             | Self::RemovalRevokesKeys
             | Self::StallEvents => FeatureLevel(6),
         }
-    }
-}
-
-impl fmt::Display for Feature {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Base => "the control log",
-            Self::ManyUsers => "more than 256 users",
-            Self::LastingRuns => "keeping playbook runs that are in effect",
-            Self::LocksEndSessions => "locks that end sessions",
-            Self::Sites => "sites",
-            Self::QuotedCommands => "channels that quote commands",
-            Self::SourceUrls => "secret URLs of rules and packs",
-            Self::RemovalRevokesKeys => "revoking the keys of removed users",
-            Self::StallEvents => "webhooks that subscribe to stalled analysis",
-        })
     }
 }
 

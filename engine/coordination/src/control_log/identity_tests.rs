@@ -103,7 +103,7 @@ fn legacy_snapshots_decode() {
     run(&mut log, Command::DefineWorkload { workload: 7, shards, home, failover });
     let legacy = (
         (log.applied, log.epoch, &log.nodes, &log.workloads, &log.bundles),
-        (&log.playbooks, &log.settings, &log.approvals, &log.clients),
+        (&log.playbooks, &log.settings, &log.retired, &log.clients),
     );
     let bytes = codec::encode(1, &legacy).unwrap();
     assert_eq!(ControlLog::decode(&bytes).unwrap(), log);
@@ -111,7 +111,7 @@ fn legacy_snapshots_decode() {
     run(&mut log, Command::BarName { name: "n9".into(), operator: false });
     let legacy = (
         (log.applied, log.epoch, &log.nodes, &log.workloads, &log.bundles),
-        (&log.playbooks, &log.settings, &log.approvals, &log.clients, &log.barred),
+        (&log.playbooks, &log.settings, &log.retired, &log.clients, &log.barred),
     );
     let bytes = codec::encode(2, &legacy).unwrap();
     assert_eq!(ControlLog::decode(&bytes).unwrap(), log);
@@ -122,7 +122,7 @@ fn legacy_snapshots_decode() {
     assert_eq!(log.exceptions().all().len(), 1);
     let legacy = (
         (log.applied, log.epoch, &log.nodes, &log.workloads, &log.bundles, &log.playbooks),
-        (&log.settings, &log.approvals, &log.clients, &log.barred, &log.exceptions),
+        (&log.settings, &log.retired, &log.clients, &log.barred, &log.exceptions),
     );
     let bytes = codec::encode(3, &legacy).unwrap();
     assert_eq!(ControlLog::decode(&bytes).unwrap(), log);

@@ -3,7 +3,7 @@
 use super::limits::{MAX_ADDRESS_BYTES, MAX_DEPARTED_NODES, MAX_NODES, MAX_REGIONS};
 use super::reply::{
     ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_name, check_size,
-    in_use, unknown,
+    unknown,
 };
 use domain::Text;
 use serde::{Deserialize, Serialize};

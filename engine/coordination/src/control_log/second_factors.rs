@@ -10,17 +10,11 @@ use super::reply::{ApplyResult, CommandReply, ObjectKind, Rejection, check_size,
 use domain::Text;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
 /// The key that an account shares with its authenticator app.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
+#[debug("TotpKey(redacted)")]
 pub struct TotpKey(pub [u8; 20]);
-
-impl fmt::Debug for TotpKey {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("TotpKey(redacted)")
-    }
-}
 
 /// The second factor of one account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,18 +7,16 @@
 use super::clients::ReplyCache;
 use super::second_factors::SecondFactors;
 use super::tenants::{Tenant, TenantSettings};
-use super::{
-    Bundles, ClusterSettings, ControlLog, Nodes, Playbooks, Preferences, Privacy, RegionScopes,
-    Revocations, Runs, Sites, Tenants, Workloads,
-};
+use super::{ControlLog, Preferences, Privacy, RegionScopes, Revocations, Runs, Sites, Tenants};
 use domain::Text;
-use domain::codec::{self, Retired};
+use domain::codec;
 use domain::mutants::{Mutant, is_live};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-// Each snapshot format appends one part to the previous one. Formats 1 to 3 are only read: 1 lacks
-// barred names, 2 lacks exceptions, and 3 lacks users and documents.
+// Each snapshot format appends one part to the previous one. Formats 1 to 3 are only read.
+const FORMAT_WITH_BARRED: u8 = 2;
+const FORMAT_WITH_EXCEPTIONS: u8 = 3;
 pub(super) const FORMAT_BASE: u8 = 4;
 pub(super) const FORMAT_WITH_SCOPES: u8 = 5;
 pub(super) const FORMAT_WITH_RUNS: u8 = 6;
@@ -48,10 +46,6 @@ struct TenantEntry {
     /// The length of the tenant's snapshot.
     length: u64,
 }
-
-/// The fields of format 1, in order. The numbers are the applied index and the epoch.
-type LegacySnapshot =
-    (u64, u64, Nodes, Workloads, Bundles, (Playbooks, ClusterSettings, Vec<Retired>, ReplyCache));
 
 /// A failure to encode or decode a snapshot.
 #[derive(Debug, thiserror::Error)]
@@ -153,81 +147,26 @@ impl ControlLog {
     }
 
     fn decode_own(bytes: &[u8]) -> Result<Self, Error> {
-        Ok(match bytes.first().copied() {
-            Some(format @ 1..FORMAT_BASE) => Self::decode_legacy(format, bytes)?,
-            Some(FORMAT_BASE) => codec::decode(FORMAT_BASE, bytes)?,
-            Some(FORMAT_WITH_SCOPES) => {
-                let (log, reach) = codec::decode(FORMAT_WITH_SCOPES, bytes)?;
-                Self { reach, ..log }
-            }
-            Some(FORMAT_WITH_RUNS) => {
-                let (log, reach, runs) = codec::decode(FORMAT_WITH_RUNS, bytes)?;
-                Self { reach, runs, ..log }
-            }
-            Some(FORMAT_WITH_LEVEL) => {
-                let (log, reach, runs, level) = codec::decode(FORMAT_WITH_LEVEL, bytes)?;
-                Self { reach, runs, level, ..log }
-            }
-            Some(FORMAT_WITH_SITES) => {
-                let (log, reach, runs, level, sites) = codec::decode(FORMAT_WITH_SITES, bytes)?;
-                Self { reach, runs, level, sites, ..log }
-            }
-            Some(FORMAT_WITH_PRIVACY) => {
-                let (log, reach, runs, level, sites, privacy) =
-                    codec::decode(FORMAT_WITH_PRIVACY, bytes)?;
-                Self { reach, runs, level, sites, privacy, ..log }
-            }
-            Some(FORMAT_WITH_REVOCATIONS) => {
-                let (log, reach, runs, level, sites, privacy, revocations) =
-                    codec::decode(FORMAT_WITH_REVOCATIONS, bytes)?;
-                Self { reach, runs, level, sites, privacy, revocations, ..log }
-            }
-            Some(FORMAT_WITH_PREFERENCES) => {
-                let (log, reach, runs, level, sites, privacy, revocations, preferences) =
-                    codec::decode(FORMAT_WITH_PREFERENCES, bytes)?;
-                Self { reach, runs, level, sites, privacy, revocations, preferences, ..log }
-            }
-            // The codec rejects an unknown format here.
-            _ => {
-                let (
-                    log,
-                    reach,
-                    runs,
-                    level,
-                    sites,
-                    privacy,
-                    revocations,
-                    preferences,
-                    second_factors,
-                ) = codec::decode(FORMAT_WITH_SECOND_FACTORS, bytes)?;
-                Self {
-                    reach,
-                    runs,
-                    level,
-                    sites,
-                    privacy,
-                    revocations,
-                    preferences,
-                    second_factors,
-                    ..log
-                }
-            }
-        })
-    }
+        // The codec rejects a format that is unknown.
+        let is_known = |format: &u8| (1..=FORMAT_WITH_SECOND_FACTORS).contains(format);
+        let format = bytes.first().copied().filter(is_known).unwrap_or(FORMAT_WITH_SECOND_FACTORS);
 
-    /// Decodes formats 1 to 3.
-    fn decode_legacy(format: u8, bytes: &[u8]) -> Result<Self, Error> {
+        let mut parts = codec::Parts::new(format, bytes)?;
         let mut log = Self::default();
-        let first: LegacySnapshot;
-        match format {
-            1 => first = codec::decode(format, bytes)?,
-            2 => (first, log.barred) = codec::decode(format, bytes)?,
-            _ => (first, log.barred, log.exceptions) = codec::decode(format, bytes)?,
-        }
-
-        let rest;
-        (log.applied, log.epoch, log.nodes, log.workloads, log.bundles, rest) = first;
-        (log.playbooks, log.settings, log.retired, log.clients) = rest;
+        (log.applied, log.epoch, log.nodes, log.workloads, log.bundles) = parts.since(1)?;
+        (log.playbooks, log.settings, log.retired, log.clients) = parts.since(1)?;
+        log.barred = parts.since(FORMAT_WITH_BARRED)?;
+        log.exceptions = parts.since(FORMAT_WITH_EXCEPTIONS)?;
+        (log.access, log.audit, log.documents) = parts.since(FORMAT_BASE)?;
+        log.reach = parts.since(FORMAT_WITH_SCOPES)?;
+        log.runs = parts.since(FORMAT_WITH_RUNS)?;
+        log.level = parts.since(FORMAT_WITH_LEVEL)?;
+        log.sites = parts.since(FORMAT_WITH_SITES)?;
+        log.privacy = parts.since(FORMAT_WITH_PRIVACY)?;
+        log.revocations = parts.since(FORMAT_WITH_REVOCATIONS)?;
+        log.preferences = parts.since(FORMAT_WITH_PREFERENCES)?;
+        log.second_factors = parts.since(FORMAT_WITH_SECOND_FACTORS)?;
+        parts.finish()?;
         Ok(log)
     }
 

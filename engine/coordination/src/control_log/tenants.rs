@@ -15,6 +15,7 @@ use super::sites::{IDENTITY_SITE, default_site};
 use super::{Command, ControlLog};
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::collections::{BTreeMap, BTreeSet};
 use utoipa::ToSchema;
 
@@ -54,20 +55,17 @@ fn has_sso_id(account: &str, id: &str) -> bool {
 }
 
 /// A tenant's limits on each node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema, SmartDefault)]
 pub struct Quotas {
     /// The average rate of received records. Faster senders have to wait.
+    #[default(5_000)]
     pub records_per_second: u64,
     /// The size of the archive, above which its oldest segments are deleted.
+    #[default(1_000_000_000)]
     pub archive_bytes: u64,
     /// The searches and backtests in any hour.
+    #[default(600)]
     pub searches_per_hour: u64,
-}
-
-impl Default for Quotas {
-    fn default() -> Self {
-        Self { records_per_second: 5_000, archive_bytes: 1_000_000_000, searches_per_hour: 600 }
-    }
 }
 
 /// A tenant's appearance in the console and in reports.

@@ -1,6 +1,6 @@
 use super::limits::*;
 use super::*;
-use domain::{Text, Timestamp};
+use domain::Text;
 
 /// A control log with a single client.
 #[derive(Default)]

@@ -53,7 +53,6 @@ impl Workloads {
         self.all.get(self.shards.get(&shard)?)
     }
 
-    /// Returns any workload that the node owns.
     pub(super) fn owned_by(&self, node: u64) -> Option<u32> {
         self.all
             .iter()

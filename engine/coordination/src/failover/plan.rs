@@ -2,39 +2,33 @@
 
 use crate::agreement::Subject;
 use crate::control_log::Command;
+use derive_more::Display;
 use domain::Text;
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Display)]
 pub enum MoveReason {
     /// The owner or its whole region has failed.
+    #[display("{_0} has failed")]
     Failed(Subject),
     /// The owner or its whole region is being drained.
+    #[display("{_0} is being drained")]
     Draining(Subject),
     /// The owner has left the cluster.
+    #[display("its node left the cluster")]
     OwnerLeft,
+    #[display("the workload has no owner")]
     NoOwner,
     /// The home region can take the workload again.
+    #[display("home region is available again")]
     Failback,
     /// The site's failover settings forbid the owner's region.
+    #[display("the site may not be in its owner's region")]
     Residency,
     /// The owner is busy, and the site may move to a less loaded region.
+    #[display("its node is overloaded")]
     Overflow,
-}
-
-impl Display for MoveReason {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Failed(subject) => write!(f, "{subject} has failed"),
-            Self::Draining(subject) => write!(f, "{subject} is being drained"),
-            Self::OwnerLeft => f.write_str("its node left the cluster"),
-            Self::NoOwner => f.write_str("the workload has no owner"),
-            Self::Failback => f.write_str("home region is available again"),
-            Self::Overflow => f.write_str("its node is overloaded"),
-            Self::Residency => f.write_str("the site may not be in its owner's region"),
-        }
-    }
 }
 
 /// One end of a move.

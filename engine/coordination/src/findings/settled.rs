@@ -9,14 +9,9 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 /// Looks up a settled finding.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("SettledLookup")]
 pub struct SettledLookup(pub Arc<dyn Fn(FindingId) -> Option<ReplicatedFinding> + Send + Sync>);
-
-impl std::fmt::Debug for SettledLookup {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("SettledLookup")
-    }
-}
 
 impl ReplicatedFinding {
     /// Returns whether merging `other` would change nothing.

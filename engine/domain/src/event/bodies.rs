@@ -4,6 +4,7 @@
 
 use crate::Text;
 use serde::{Deserialize, Serialize};
+use strum::VariantArray;
 
 /// Transport protocol.
 #[derive(
@@ -48,7 +49,18 @@ impl Protocol {
 
 /// The state of a connection, as one of Zeek's thirteen `conn_state` values.
 #[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    VariantArray,
 )]
 #[repr(u8)]
 pub enum ConnState {
@@ -83,21 +95,7 @@ pub enum ConnState {
 
 impl ConnState {
     /// All states, in discriminant order.
-    pub const ALL: [Self; 13] = [
-        Self::S0,
-        Self::S1,
-        Self::S2,
-        Self::S3,
-        Self::SF,
-        Self::REJ,
-        Self::RSTO,
-        Self::RSTR,
-        Self::RSTOS0,
-        Self::RSTRH,
-        Self::SH,
-        Self::SHR,
-        Self::OTH,
-    ];
+    pub const ALL: [Self; 13] = crate::variants();
 
     pub const fn name(self) -> &'static str {
         match self {

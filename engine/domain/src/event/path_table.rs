@@ -2,6 +2,7 @@
 
 use super::Value;
 use crate::Text;
+use smart_default::SmartDefault;
 use std::collections::BTreeMap;
 
 const BUCKETS: usize = 128;
@@ -14,11 +15,12 @@ pub struct PathId(u32);
 const ROOT: PathId = PathId(0);
 
 /// A set of dotted names that ignore ASCII case, stored as a tree of their segments.
-#[derive(Debug)]
+#[derive(Debug, SmartDefault)]
 pub struct PathTable {
     /// The index of each path, by its parent and its last segment in lowercase.
     ids: BTreeMap<(PathId, Text), PathId>,
     /// The same edges, each in its [`bucket`].
+    #[default(Box::new([const { Vec::new() }; BUCKETS]))]
     buckets: Box<[Vec<Edge>; BUCKETS]>,
 }
 
@@ -38,12 +40,6 @@ fn bucket(parent: PathId, name: &[u8]) -> usize {
     let initial = name.first().unwrap_or(&b'.') | LOWERCASE_BIT;
     // The factor exceeds the 26 letters, so consecutive parents use different buckets.
     (parent.0 as usize * 27 + usize::from(initial)) % BUCKETS
-}
-
-impl Default for PathTable {
-    fn default() -> Self {
-        Self { ids: BTreeMap::new(), buckets: Box::new([const { Vec::new() }; BUCKETS]) }
-    }
 }
 
 impl PathTable {

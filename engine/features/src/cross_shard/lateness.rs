@@ -9,6 +9,7 @@ use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::limits::LATE_SECONDS;
 use domain::{Event, SourceId, Timestamp};
+use smart_default::SmartDefault;
 use std::collections::BTreeMap;
 
 /// Sending hosts with a watermark, in about 4 MB. An evicted host's next event is on time.
@@ -72,17 +73,13 @@ struct SourceLateness {
 }
 
 /// The watermarks of all sending hosts.
+#[derive(SmartDefault)]
 pub(super) struct LatenessTracker {
+    #[default(StateTable::new(MAX_HOSTS))]
     pub marks: StateTable<Watermark>,
     sources: BTreeMap<SourceId, SourceLateness>,
     /// The number of salts issued. A source that is reset gets a new one, and so new watermarks.
     salts: u64,
-}
-
-impl Default for LatenessTracker {
-    fn default() -> Self {
-        Self { marks: StateTable::new(MAX_HOSTS), sources: BTreeMap::new(), salts: 0 }
-    }
 }
 
 impl LatenessTracker {

@@ -1,6 +1,4 @@
 //! Per-source logon state, with deduplication of failures that several logs report.
-//!
-//! A *reporter* is one service in one log.
 
 use super::attempts::text_hash;
 use crate::sketch::{DistinctSketch, RotatingWindow};

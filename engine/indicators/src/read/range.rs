@@ -1,6 +1,7 @@
 //! Address ranges, which are stored as the networks that cover them exactly.
 
 use crate::value::IndicatorValue;
+use derive_more::Display;
 use ipnet::{IpNet, Ipv4Subnets, Ipv6Subnets};
 use std::net::IpAddr;
 
@@ -8,7 +9,8 @@ use std::net::IpAddr;
 const MARKS: [&str; 5] = ["-", "–", "—", "..", " to "];
 
 /// An inclusive range of addresses of one family.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Display)]
+#[display("{}-{}", self.first, self.last)]
 pub(super) struct AddressRange {
     first: IpAddr,
     last: IpAddr,
@@ -95,12 +97,6 @@ impl AddressRange {
             }
             _ => Vec::new(),
         }
-    }
-}
-
-impl std::fmt::Display for AddressRange {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}-{}", self.first, self.last)
     }
 }
 

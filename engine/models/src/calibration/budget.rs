@@ -1,8 +1,8 @@
 //! The operator's false positive budget and the per-event probability that it implies.
 
 use super::Error;
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::str::FromStr;
 
 /// Event rate assumed by a per-day budget until the real rate is known: about 12 per second, a
@@ -13,11 +13,14 @@ pub const DEFAULT_EVENTS_PER_DAY: f64 = 1_000_000.0;
 const MIN_PROBABILITY: f64 = 1e-12;
 
 /// A false positive budget.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, Display)]
 #[serde(try_from = "String", into = "String")]
 pub enum Budget {
+    #[display("{_0}/day")]
     PerDay(f64),
+    #[display("{_0}/million")]
     PerMillion(f64),
+    #[display("{_0}%")]
     Percent(f64),
 }
 
@@ -40,16 +43,6 @@ impl Budget {
     pub fn threshold_tail(&self, events_per_day: Option<f64>) -> f32 {
         // Adding 0 turns the −0 for a probability of 1 into 0.
         (-self.probability(events_per_day).log10()) as f32 + 0.0
-    }
-}
-
-impl fmt::Display for Budget {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::PerDay(limit) => write!(f, "{limit}/day"),
-            Self::PerMillion(limit) => write!(f, "{limit}/million"),
-            Self::Percent(limit) => write!(f, "{limit}%"),
-        }
     }
 }
 

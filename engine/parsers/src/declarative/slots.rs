@@ -15,10 +15,14 @@ use domain::event::{
 };
 use domain::{Host, Severity, Text};
 use serde::Deserialize;
+use strum::IntoStaticStr;
 
 /// The class of a parser's events.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize, IntoStaticStr,
+)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub(super) enum Class {
     Authentication,
     Flow,
@@ -258,15 +262,7 @@ fn set_host(host: &mut Option<Host>, port: &mut Option<u16>, value: &Value) -> O
 
 impl Class {
     pub(super) const fn name(self) -> &'static str {
-        match self {
-            Self::Authentication => "authentication",
-            Self::Flow => "flow",
-            Self::Http => "http",
-            Self::Dns => "dns",
-            Self::Api => "api",
-            Self::Finding => "finding",
-            Self::Generic => "generic",
-        }
+        self.into_str()
     }
 
     /// Returns the typed fields other than the time, in the order in which they are filled.

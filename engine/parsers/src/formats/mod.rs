@@ -27,11 +27,15 @@ use crate::json::{self, Fields};
 use crate::record::Parsed;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+use strum::IntoStaticStr;
 use wrapper::Envelope;
 
 /// A supported log format.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, IntoStaticStr,
+)]
 #[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case", const_into_str)]
 pub enum Format {
     ZeekTsv,
     ZeekJson,
@@ -107,17 +111,7 @@ impl Format {
 
     /// Returns the stable short name used on the command line and in configuration.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::ZeekTsv => "zeek-tsv",
-            Self::ZeekJson => "zeek-json",
-            Self::SuricataEve => "suricata-eve",
-            Self::Ocsf => "ocsf",
-            Self::Windows => "windows",
-            Self::Syslog => "syslog",
-            Self::Csv => "csv",
-            Self::Ndjson => "ndjson",
-            Self::Auditd => "auditd",
-        }
+        self.into_str()
     }
 
     pub fn parse(name: &str) -> Option<Self> {

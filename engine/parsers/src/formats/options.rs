@@ -7,11 +7,13 @@ use crate::table::DateOrder;
 use domain::Timestamp;
 use domain::limits::{MAX_BATCH_EVENTS, MAX_RECORD_BYTES};
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 
 /// The options of a [`Decoder`](crate::Decoder).
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 pub struct DecoderOptions {
     /// The year assumed for syslog dates without one.
+    #[default(1970)]
     pub reference_year: i16,
     /// A syslog date without a year that would fall after this time is moved to the previous year,
     /// because a log read in January may still contain December. With `None`, the source starts in
@@ -46,25 +48,8 @@ pub struct DecoderOptions {
     /// formats may be mixed.
     pub format: Option<Format>,
     /// The size above which a record is quarantined without being buffered.
+    #[default(MAX_RECORD_BYTES)]
     pub max_record_bytes: usize,
+    #[default(MAX_BATCH_EVENTS)]
     pub batch_events: usize,
-}
-
-impl Default for DecoderOptions {
-    fn default() -> Self {
-        Self {
-            reference_year: 1970,
-            not_after: None,
-            last_change: None,
-            utc_offset_seconds: 0,
-            zone: None,
-            is_zone_configured: false,
-            arrival: None,
-            date_order: None,
-            parsers: Parsers::default(),
-            format: None,
-            max_record_bytes: MAX_RECORD_BYTES,
-            batch_events: MAX_BATCH_EVENTS,
-        }
-    }
 }

@@ -21,6 +21,7 @@ use domain::Text;
 use domain::event::{ConnState, Protocol, Value};
 use memchr::{memchr, memchr_iter};
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 
@@ -32,32 +33,21 @@ const MAX_COLUMNS: usize = 1_024;
 const MAX_HEADER_BYTES: usize = 64 << 10;
 
 /// The declarations of a `#` header, as stored in a checkpoint.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 struct Declarations {
+    #[default(b'\t')]
     separator: u8,
+    #[default(",".into())]
     set_separator: Text,
+    #[default("(empty)".into())]
     empty: Text,
+    #[default("-".into())]
     unset: Text,
     path: Text,
     names: Vec<Text>,
     types: Vec<Text>,
     /// Whether the source had no header, so that the columns are those of Zeek's default conn log.
     assumed: bool,
-}
-
-impl Default for Declarations {
-    fn default() -> Self {
-        Self {
-            separator: b'\t',
-            set_separator: ",".into(),
-            empty: "(empty)".into(),
-            unset: "-".into(),
-            path: Text::default(),
-            names: Vec::new(),
-            types: Vec::new(),
-            assumed: false,
-        }
-    }
 }
 
 /// A header, prepared for parsing rows.

@@ -4,6 +4,7 @@ use super::traits::{TRAITS, Trait, Traits};
 use crate::labelled::Labelled;
 use domain::{Contribution, Replay};
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::collections::BTreeSet;
 
 /// The number of destinations that the priors count as, beside those of the site.
@@ -48,18 +49,13 @@ impl DestinationInputs {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, SmartDefault)]
 pub struct DestinationModel {
     /// In the order of [`Trait::ALL`].
+    #[default(Trait::ALL.map(Trait::prior))]
     priors: [f32; TRAITS],
     /// The services of false positives.
     benign: BTreeSet<u64>,
-}
-
-impl Default for DestinationModel {
-    fn default() -> Self {
-        Self { priors: Trait::ALL.map(Trait::prior), benign: BTreeSet::new() }
-    }
 }
 
 impl DestinationModel {

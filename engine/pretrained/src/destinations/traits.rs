@@ -2,9 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 use std::ops::{BitOr, BitOrAssign, Sub};
+use strum::VariantArray;
 
 /// A property of a host's traffic to one address and TCP port. The order is stored.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(crate) enum Trait {
     Unnamed,
     UncommonPort,
@@ -23,20 +24,7 @@ pub(crate) enum Trait {
 pub(crate) const TRAITS: usize = Trait::ALL.len();
 
 impl Trait {
-    pub const ALL: [Self; 12] = [
-        Self::Unnamed,
-        Self::UncommonPort,
-        Self::NoServerName,
-        Self::ScriptedClient,
-        Self::PostWithoutReferrer,
-        Self::Upload,
-        Self::Repeated,
-        Self::DisguisedProgram,
-        Self::SelfSigned,
-        Self::UnsignedProgram,
-        Self::UnusualProcess,
-        Self::RemoteAdministration,
-    ];
+    pub const ALL: [Self; 12] = domain::variants();
 
     /// Returns the share of benign rare destinations that are assumed to have the trait, before a
     /// site has shown its own. These are estimates, and were not fitted.

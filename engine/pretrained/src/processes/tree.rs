@@ -82,7 +82,6 @@ impl Checkpointed for Tree {
 }
 
 impl Tree {
-    /// Adds a start, and returns the inputs of the new score.
     pub fn add(&mut self, start: &ScoredStart) -> TreeInputs {
         self.is_managed |= start.is_managed;
         let without_text = |leader: &Leader| Leader { description: String::new(), ..*leader };

@@ -26,16 +26,18 @@ use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy, format_net}
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use session::Ec2Session;
+use smart_default::SmartDefault;
 use std::sync::Arc;
 
 /// The highest rule number that AWS permits in a network ACL.
 const MAX_RULE_NUMBER: u16 = 32_766;
 
 /// The resources in a VPC that are reserved for responses.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 #[serde(default, deny_unknown_fields)]
 pub struct Aws {
     /// The CLI and its leading arguments, such as `["aws", "--profile", "response"]`.
+    #[default(vec!["aws".into()])]
     pub program: Vec<String>,
     /// The region, such as `eu-central-1`. Required because nodes may have different defaults.
     pub region: String,
@@ -52,22 +54,9 @@ pub struct Aws {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub network_acl: Option<String>,
     /// Inclusive range of the ACL rule numbers that responses may use.
+    // A VPC's default ACL allows everything with rule 100.
+    #[default([1, 99])]
     pub rules: [u16; 2],
-}
-
-impl Default for Aws {
-    fn default() -> Self {
-        Self {
-            program: vec!["aws".into()],
-            region: String::new(),
-            endpoint: None,
-            credentials: None,
-            quarantine_group: None,
-            network_acl: None,
-            // A VPC's default ACL allows everything with rule 100.
-            rules: [1, 99],
-        }
-    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

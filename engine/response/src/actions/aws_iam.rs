@@ -19,6 +19,7 @@ use access_key::AccessKeys;
 use deny_policy::{DenyPolicy, Scope};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use smart_default::SmartDefault;
 use std::sync::Arc;
 
 /// The IAM actions that the operations and their undos call.
@@ -37,12 +38,14 @@ const PERMISSIONS: [&str; 11] = [
 ];
 
 /// The IAM service of the AWS account that the CLI's credentials belong to.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 #[serde(default, deny_unknown_fields)]
 pub struct AwsIam {
     /// The CLI and its leading arguments, such as `["aws", "--profile", "response"]`.
+    #[default(vec!["aws".into()])]
     pub program: Vec<String>,
     /// Any region of the account's partition. IAM itself is global.
+    #[default("us-east-1".into())]
     pub region: String,
     /// Overrides the URL of the IAM and STS APIs.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -50,17 +53,6 @@ pub struct AwsIam {
     /// Without these, the CLI finds its credentials itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub credentials: Option<AwsCredentials>,
-}
-
-impl Default for AwsIam {
-    fn default() -> Self {
-        Self {
-            program: vec!["aws".into()],
-            region: "us-east-1".into(),
-            endpoint: None,
-            credentials: None,
-        }
-    }
 }
 
 impl ActuatorDriver for AwsIam {

@@ -26,23 +26,20 @@ use crate::safety::{PolicyViolation, SafetyPolicy};
 use batch::{Change, NewOwner};
 use limit::LimitRate;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::any::Any;
 use std::sync::Arc;
 use table::Table;
 
 /// An actuator for nftables 1.0 or later.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 #[serde(default, deny_unknown_fields)]
 pub struct Nftables {
+    #[default(ExecutionHost::Here)]
     pub place: ExecutionHost,
     /// The program and its leading arguments, such as `["sudo", "-n", "nft"]`.
+    #[default(vec!["nft".into()])]
     pub program: Vec<String>,
-}
-
-impl Default for Nftables {
-    fn default() -> Self {
-        Self { place: ExecutionHost::Here, program: vec!["nft".into()] }
-    }
 }
 
 impl ActuatorDriver for Nftables {

@@ -19,9 +19,11 @@ const RETRY_BACKOFF_SECS: [u32; 3] = [1, 2, 4];
 const MAX_THROTTLED_SECS: u32 = 300;
 
 /// The reason that a replay stopped before the end of the operation.
+#[derive(derive_more::From)]
 pub(super) enum Interrupt {
     Request(Box<IoRequest>),
     /// The last request failed and will not take effect.
+    #[from]
     Failed(String),
     /// The last request may have taken effect.
     Unknown(String),
@@ -42,12 +44,6 @@ impl Interrupt {
             Self::Failed(reason) => Self::Unknown(format!("cannot verify the change: {reason}")),
             other => other,
         }
-    }
-}
-
-impl From<String> for Interrupt {
-    fn from(reason: String) -> Self {
-        Self::Failed(reason)
     }
 }
 

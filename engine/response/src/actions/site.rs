@@ -7,10 +7,11 @@ use super::task::ActuatorDriver;
 use super::{IoReply, Progress};
 use crate::safety::{ProtectedEntry, SafetyPolicy};
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::collections::BTreeMap;
 
 /// A site's actuators and safety policy.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 #[serde(default, deny_unknown_fields)]
 pub struct SiteConfig {
     /// Limits that apply to every response.
@@ -21,9 +22,11 @@ pub struct SiteConfig {
     /// execute the action.
     pub categories: BTreeMap<String, Vec<String>>,
     /// Default duration of a deny or allow rule, in minutes.
+    #[default(60)]
     pub minutes: u32,
     /// Maximum duration in minutes, regardless of the playbook. A forgotten block would hit the
     /// next owner of the address.
+    #[default(7 * 24 * 60)]
     pub longest_minutes: u32,
     /// Whether playbooks may run shell commands on the nodes.
     pub bash: bool,
@@ -46,21 +49,6 @@ pub enum SiteConfigError {
     InvalidHost { name: String, host: String },
     #[error("program {name} {reason}")]
     InvalidProgram { name: String, reason: &'static str },
-}
-
-impl Default for SiteConfig {
-    fn default() -> Self {
-        Self {
-            safety: SafetyPolicy::default(),
-            actuators: BTreeMap::new(),
-            categories: BTreeMap::new(),
-            minutes: 60,
-            longest_minutes: 7 * 24 * 60,
-            bash: false,
-            programs: BTreeMap::new(),
-            has_several_machines: false,
-        }
-    }
 }
 
 impl SiteConfig {

@@ -6,9 +6,9 @@ use super::replay::{Interrupt, Replay};
 use super::{AppliedEffect, IoReply, Progress, UndoToken};
 use crate::action_request::ActionKey;
 use crate::safety::{PolicyViolation, SafetyPolicy};
+use derive_more::Display;
 use domain::Timestamp;
 use std::any::Any;
-use std::fmt;
 use std::sync::Arc;
 
 /// The failure of a timed operation that has no time left. It can still be undone.
@@ -118,7 +118,8 @@ impl Attempt<'_> {
 }
 
 /// One actuator's share of an action request. It is rebuilt from the request whenever it is needed.
-#[derive(Clone)]
+#[derive(Clone, Display)]
+#[display("{}", self.operation.describe(&self.actuator))]
 pub struct ActuatorTask {
     key: ActionKey,
     actuator: String,
@@ -190,11 +191,5 @@ impl ActuatorTask {
         self.operation.undo(&attempt, replies).unwrap_or_else(|| {
             Progress::Failed(format!("this {} action cannot be undone", self.actuator))
         })
-    }
-}
-
-impl fmt::Display for ActuatorTask {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.operation.describe(&self.actuator))
     }
 }

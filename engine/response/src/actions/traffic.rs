@@ -3,6 +3,7 @@
 use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy, format_net};
 use ipnet::{IpNet, Ipv4Net};
 use std::fmt;
+use strum::IntoStaticStr;
 
 /// The firewall action for matching traffic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,7 +67,8 @@ pub struct Connection {
 }
 
 /// An IP protocol that a rule can match.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Protocol {
     Tcp,
     Udp,
@@ -78,12 +80,7 @@ pub enum Protocol {
 impl Protocol {
     /// Returns the name used by OpenC2 and nftables.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Tcp => "tcp",
-            Self::Udp => "udp",
-            Self::Icmp => "icmp",
-            Self::Sctp => "sctp",
-        }
+        self.into_str()
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::{Command, Step};
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 
 /// The key of Watchfire's properties in `step_extensions` and `playbook_extensions`.
 pub const EXTENSION: &str = "extension-definition--79df7a37-4a48-4824-8baa-5382a5415bc2";
@@ -20,14 +21,16 @@ pub struct StepExtension {
 }
 
 /// An approval requirement.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, SmartDefault)]
 #[serde(deny_unknown_fields)]
 pub struct Approval {
     /// Number of distinct approvers.
     #[serde(default = "default_people")]
+    #[default(default_people())]
     pub people: u8,
     /// Minutes after which the approval times out and counts as rejected.
     #[serde(default = "default_minutes")]
+    #[default(default_minutes())]
     pub minutes: u32,
 }
 
@@ -37,12 +40,6 @@ const fn default_people() -> u8 {
 
 const fn default_minutes() -> u32 {
     60
-}
-
-impl Default for Approval {
-    fn default() -> Self {
-        Self { people: default_people(), minutes: default_minutes() }
-    }
 }
 
 impl Step {

@@ -2,19 +2,21 @@
 //! responses must not cut off.
 
 use super::address;
+use derive_more::Display;
 use domain::Text;
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::net::IpAddr;
 use std::str::FromStr;
 
 /// A protected address, network or host name.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
 #[serde(try_from = "String", into = "String")]
 pub enum ProtectedEntry {
+    #[display("{}", address::format_net(*_0))]
     Network(IpNet),
     /// A host name. `dc1` also matches `dc1.corp.example`, because logs use both forms.
+    #[display("{_0}")]
     Host(Text),
 }
 
@@ -57,15 +59,6 @@ impl TryFrom<String> for ProtectedEntry {
 impl From<ProtectedEntry> for String {
     fn from(entry: ProtectedEntry) -> Self {
         entry.to_string()
-    }
-}
-
-impl fmt::Display for ProtectedEntry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Network(network) => f.write_str(&address::format_net(*network)),
-            Self::Host(name) => write!(f, "{name}"),
-        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! Log-normal estimate of a playbook's run time, using the author's median as the prior.
 
-use std::fmt;
+use derive_more::Display;
 
 /// Weight of the author's estimate, in runs.
 const PRIOR_RUNS: f64 = 4.0;
@@ -15,16 +15,11 @@ const Z_P90: f64 = 1.28;
 const FIXED_POINT_SCALE: f64 = 1e6;
 
 /// The estimated run time, in minutes.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Display)]
+#[display("{:.0} minutes, rarely more than {:.0}", self.median.ceil(), self.p90.ceil())]
 pub struct DurationEstimate {
     pub median: f64,
     pub p90: f64,
-}
-
-impl fmt::Display for DurationEstimate {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:.0} minutes, rarely more than {:.0}", self.median.ceil(), self.p90.ceil())
-    }
 }
 
 /// Sufficient statistics of the log durations of earlier runs.

@@ -118,15 +118,11 @@ fn literals(term: &Term) -> Option<Regex> {
 }
 
 /// The compiled filter of a query.
+#[derive(derive_more::Debug)]
+#[debug("Filter({:?})", self.condition)]
 pub struct Filter {
     pub predicates: Vec<Predicate>,
     condition: Condition,
-}
-
-impl std::fmt::Debug for Filter {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Filter").field("condition", &self.condition).finish_non_exhaustive()
-    }
 }
 
 impl Filter {

@@ -95,7 +95,6 @@ impl<'a> AttackContext<'a> {
     }
 }
 
-/// Plans the campaign with this index in the scenario.
 pub(super) fn plan(
     scenario: &Scenario,
     index: usize,

@@ -9,6 +9,7 @@
 use super::{Label, Writer};
 use crate::record::{RecordBody, TrafficRecord, WindowsEvent};
 use domain::Timestamp;
+use smart_default::SmartDefault;
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 
@@ -44,15 +45,10 @@ const FILE_TIME: u8 = 0x11;
 const UNIX_EPOCH_MICROS: i64 = 11_644_473_600_000_000;
 
 /// Writes the events of all machines into one log, as a collector does.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, SmartDefault)]
 pub struct Evtx {
+    #[default(Chunk::new(1))]
     chunk: Chunk,
-}
-
-impl Default for Evtx {
-    fn default() -> Self {
-        Self { chunk: Chunk::new(1) }
-    }
 }
 
 impl Writer for Evtx {

@@ -23,6 +23,7 @@ use super::record::{RecordBody, TrafficRecord};
 use auth_log::SyslogFormat;
 use domain::Timestamp;
 use std::io::{self, Write};
+use strum::IntoStaticStr;
 
 /// The choice of whether a log says of each record if it belongs to an attack.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +54,8 @@ pub trait Writer {
 }
 
 /// A Zeek log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ZeekLog {
     Conn,
     Dns,
@@ -67,13 +69,7 @@ impl ZeekLog {
 
     /// Returns the log's `#path`.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Conn => "conn",
-            Self::Dns => "dns",
-            Self::Http => "http",
-            Self::Ssl => "ssl",
-            Self::Ssh => "ssh",
-        }
+        self.into_str()
     }
 
     const fn accepts(self, body: &RecordBody) -> bool {

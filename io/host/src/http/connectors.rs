@@ -6,7 +6,6 @@
 use crate::address::EgressPolicy;
 use crate::tls::TlsOptions;
 use rustls::{ClientConfig, ClientConnection, StreamOwned};
-use std::fmt;
 use std::io::{self, Read as _, Write as _};
 use std::sync::Arc;
 use ureq::Error;
@@ -97,15 +96,11 @@ impl<In: Transport> Connector<In> for TlsConnector {
     }
 }
 
+#[derive(derive_more::Debug)]
+#[debug("TlsTransport")]
 pub(super) struct TlsTransport {
     buffers: LazyBuffers,
     stream: StreamOwned<ClientConnection, TransportAdapter>,
-}
-
-impl fmt::Debug for TlsTransport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("TlsTransport")
-    }
 }
 
 impl Transport for TlsTransport {

@@ -6,9 +6,9 @@
 use domain::lock;
 use platform::net::{self, BoxStream};
 use platform::task::block_on;
+use std::io;
 use std::sync::Mutex;
 use std::time::Duration;
-use std::{fmt, io};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::time::{Instant, timeout_at};
 use ureq::config::Config;
@@ -68,17 +68,13 @@ fn wait<T>(deadline: Instant, io: impl Future<Output = io::Result<T>>) -> Result
 }
 
 /// The connection of one request.
+#[derive(derive_more::Debug)]
+#[debug("Connection")]
 pub(super) struct Connection {
     /// ureq requires `Sync`.
     stream: Mutex<BoxStream>,
     buffers: LazyBuffers,
     deadline: Instant,
-}
-
-impl fmt::Debug for Connection {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Connection")
-    }
 }
 
 impl Transport for Connection {

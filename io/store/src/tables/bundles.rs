@@ -53,11 +53,6 @@ fn decode(version: u64, stored: &[u8]) -> Result<BundleEntry> {
 }
 
 impl StoreView {
-    pub fn bundle(&self, version: u64) -> Result<Option<BundleEntry>> {
-        let table = self.txn.open_table(TABLE)?;
-        table.get(version)?.map(|stored| decode(version, stored.value())).transpose()
-    }
-
     /// Returns all bundles, oldest first.
     pub fn bundles(&self) -> Result<Vec<BundleEntry>> {
         super::collect(&self.txn.open_table(TABLE)?, decode)

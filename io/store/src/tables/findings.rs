@@ -6,6 +6,7 @@ use crate::limits::{MAX_LISTED_FINDINGS, MAX_PREFIX_MATCHES};
 use crate::{Error, Result, StoreView, record};
 use domain::{Finding, FindingId, Severity, Timestamp};
 use redb::{ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction};
+use smart_default::SmartDefault;
 use std::iter::Peekable;
 use std::ops::Bound;
 
@@ -50,29 +51,20 @@ pub enum FindingOrder {
 }
 
 /// The filter, order and pagination for listing findings.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, SmartDefault)]
 pub struct FindingQuery {
+    #[default(FindingOrder::MostSevere)]
     pub order: FindingOrder,
     /// The minimum severity.
+    #[default(Severity::Informational)]
     pub severity: Severity,
     /// Only findings with a verdict at or after this event time.
     pub since: Option<Timestamp>,
     /// The last key of the previous page, which must have used the same order.
     pub after: Option<FindingKey>,
     /// The page size, capped at [`MAX_LISTED_FINDINGS`].
+    #[default(MAX_LISTED_FINDINGS)]
     pub limit: usize,
-}
-
-impl Default for FindingQuery {
-    fn default() -> Self {
-        Self {
-            order: FindingOrder::MostSevere,
-            severity: Severity::Informational,
-            since: None,
-            after: None,
-            limit: MAX_LISTED_FINDINGS,
-        }
-    }
 }
 
 pub(crate) fn decode(id: u128, stored: &[u8]) -> Result<Finding> {

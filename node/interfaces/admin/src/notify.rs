@@ -63,7 +63,6 @@ impl ClusterClient {
         Ok(Gathered { found: all.into_values().collect(), missing })
     }
 
-    /// Returns the channel with this name, if there is one.
     pub async fn channel(&self, name: &str) -> Result<Option<ChannelView>, Error> {
         if !self.documents().await?.contains_key(&channel_document(name)) {
             return Ok(None);

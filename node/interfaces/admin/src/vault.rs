@@ -1,6 +1,5 @@
 //! Operations on encryption at rest and on the signers of model bundles.
 //!
-//! A node's vault encrypts (*seals*) its data with data keys, which a master key protects in turn.
 //! The *scope* says which data, and the *generation* identifies the latest rotation of the keys.
 //! Both are flags in the control log, which every node follows. A *signer* is a public key whose
 //! signatures on model bundles are trusted.

@@ -4,9 +4,11 @@
 //! of SOC 2, PCI DSS or the GDPR, given by its number.
 
 use report::controls::{EvidenceSection, Framework};
+use strum::IntoStaticStr;
 
 /// In the order of the report.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub(crate) enum Topic {
     Sources,
     Gaps,
@@ -23,19 +25,7 @@ pub(crate) enum Topic {
 
 impl Topic {
     const fn id(self) -> &'static str {
-        match self {
-            Self::Sources => "sources",
-            Self::Gaps => "gaps",
-            Self::Retention => "retention",
-            Self::Encryption => "encryption",
-            Self::Access => "access",
-            Self::AccessChanges => "access_changes",
-            Self::RuleChanges => "rule_changes",
-            Self::ResponseTimes => "response_times",
-            Self::Incidents => "incidents",
-            Self::DataRequests => "data_requests",
-            Self::AuditChain => "audit_chain",
-        }
+        self.into_str()
     }
 
     const fn title(self) -> &'static str {

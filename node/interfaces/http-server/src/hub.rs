@@ -12,6 +12,7 @@ use super::limits::{CONVERGENCE_TIME, MAX_BUFFERED_BYTES, MAX_BUFFERED_EVENTS, M
 use super::stream_filter::FindingFacts;
 use admin::coalescer::{COALESCE_WINDOW, CoalescedChange, Coalescer, FindingGroup, GroupKey};
 use cluster::replication::ReplicatedFinding;
+use derive_more::Display;
 use domain::{FindingClass, FindingId, Severity, Timestamp, lock};
 use formatting::time;
 use incidents::IncidentRecord;
@@ -19,7 +20,6 @@ use pipeline::findings::view::{FindingView, classification_name, severity_name, 
 use serde::Serialize;
 use serde_json::json;
 use std::collections::{BTreeMap, VecDeque};
-use std::fmt;
 use std::str::FromStr;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -78,7 +78,8 @@ impl StreamEvent {
 }
 
 /// A resumable position in the stream, used as the event ID.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Display)]
+#[display("{}-{}-{}", self.run, self.number, self.watermark)]
 pub struct StreamPosition {
     /// Identifies one run of one node.
     pub run: String,
@@ -86,12 +87,6 @@ pub struct StreamPosition {
     pub number: u64,
     /// The client has seen all events, from any node, before this time in Unix milliseconds.
     pub watermark: i64,
-}
-
-impl fmt::Display for StreamPosition {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-{}-{}", self.run, self.number, self.watermark)
-    }
 }
 
 impl FromStr for StreamPosition {

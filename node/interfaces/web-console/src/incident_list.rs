@@ -1,6 +1,6 @@
 //! The list of incidents: its views, search, filters and order.
 //!
-//! It is then listed only in the view "Noise".
+//! A folded incident is listed only in the view "Noise".
 
 pub mod default_filter;
 mod map;
@@ -18,6 +18,7 @@ use incidents::targets::ResponseTargets;
 use maud::{Html, html};
 use std::cmp::{Ordering, Reverse};
 use std::sync::Arc;
+use strum::VariantArray;
 
 /// The views, as (query value, label, the heading for one incident).
 const VIEWS: [(&str, &str, &str); 6] = [
@@ -30,7 +31,7 @@ const VIEWS: [(&str, &str, &str); 6] = [
 ];
 
 /// The column by which the list is sorted.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, VariantArray)]
 enum Order {
     Severity,
     Title,
@@ -42,15 +43,7 @@ enum Order {
 }
 
 impl Order {
-    const ALL: [Self; 7] = [
-        Self::Severity,
-        Self::Title,
-        Self::Findings,
-        Self::LastSeen,
-        Self::Status,
-        Self::Due,
-        Self::Assignee,
-    ];
+    const ALL: [Self; 7] = domain::variants();
 
     /// Returns the order in the URL, and whether it is reversed, as in `sort=-last-seen`.
     fn requested(request: &PageRequest) -> Option<(Self, bool)> {

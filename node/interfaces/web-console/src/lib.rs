@@ -85,11 +85,12 @@ use finding_cache::FindingCache;
 use maud::{Html, html};
 use node_config::NodeConfig;
 use std::collections::BTreeMap;
-use std::ops::Deref;
 use std::sync::{Arc, LazyLock, Mutex};
 
 /// The console of a node: the state of its API, and the caches that all pages share.
+#[derive(derive_more::Deref)]
 pub struct Console {
+    #[deref(forward)]
     api: Arc<ApiState>,
     findings: Arc<FindingCache>,
     sources: cluster_cache::ClusterCache,
@@ -134,14 +135,6 @@ impl Console {
     pub fn for_node(api: Arc<ApiState>, config: &NodeConfig) -> Self {
         let listeners = onboarding::Listeners::new(config, api.tenant.clone());
         Self { listeners, ..Self::new(api) }
-    }
-}
-
-impl Deref for Console {
-    type Target = ApiState;
-
-    fn deref(&self) -> &ApiState {
-        &self.api
     }
 }
 

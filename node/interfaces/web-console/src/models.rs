@@ -1,8 +1,5 @@
 //! The models page: each bundle's rollout stage and evidence, the bundle that each node uses, and
 //! rollout steps with their plans.
-//!
-//! A bundle in the shadow or canary stage is on *trial*: nodes score the same events with it and
-//! with the current models, and count the differences as *paired counts*.
 
 use super::widgets::{bar, empty_state, error_panel, freshness, reason_field};
 use super::{Console, PageContent, PageRequest, learning};

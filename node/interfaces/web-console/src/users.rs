@@ -1,7 +1,4 @@
 //! The Users page: accounts, pending invitations and API keys. Its forms are in `user_actions`.
-//!
-//! A *token* is a stored credential: an API key, a session, or a single-use sign-in link, which
-//! serves as the invitation.
 
 use super::cluster_size::ClusterSize;
 use super::widgets::{error_panel, roles, time_tag, url_encode};

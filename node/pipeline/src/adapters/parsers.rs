@@ -6,6 +6,7 @@ use host::files::{self, Error};
 use host::sealed::{self, Content};
 use parsers::{Parser, Parsers};
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::Path;
@@ -34,17 +35,12 @@ pub enum ParserStoreError {
 }
 
 /// The added parsers.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, SmartDefault)]
 pub struct ParserStore {
+    #[default(FORMAT_VERSION)]
     format: u32,
     /// The YAML of each parser, by name.
     pub parsers: BTreeMap<String, String>,
-}
-
-impl Default for ParserStore {
-    fn default() -> Self {
-        Self { format: FORMAT_VERSION, parsers: BTreeMap::new() }
-    }
 }
 
 impl ParserStore {

@@ -9,6 +9,7 @@ use domain::codec::Retired;
 use flow_control::tree::LifecycleStatus;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 use utoipa::ToSchema;
 
 const VERSION: u8 = 1;
@@ -75,8 +76,9 @@ pub enum QueryTarget {
 }
 
 /// A command for an actor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema, IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ActorCommand {
     /// Pauses the actor and its descendants. Their messages queue up and none is lost.
     Suspend,
@@ -95,14 +97,7 @@ pub enum ActorCommand {
 
 impl ActorCommand {
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Suspend => "suspend",
-            Self::Resume => "resume",
-            Self::Restart => "restart",
-            Self::Stop => "stop",
-            Self::Start => "start",
-            Self::Kill => "kill",
-        }
+        self.into_str()
     }
 }
 

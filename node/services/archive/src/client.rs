@@ -1,7 +1,4 @@
 //! Runs searches and backtests through one node, which asks the others, and downloads segments.
-//!
-//! Such work outlasts a request, so it is started as a *job* and then polled. A *scan* is one
-//! node's part of a search, and a *backtest* tries a rule on past events.
 
 use crate::Archive;
 use crate::message::{ArchiveRequest, ArchiveResponse, Gaps, Job, Scan, decode_scanned};

@@ -3,31 +3,37 @@
 use crate::PartitionColumns;
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::path::PathBuf;
 
 /// The largest journal that may be sealed at once, in MiB.
 pub const MAX_SEAL_MB: u64 = 64;
 
 /// The `[archive]` section.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, SmartDefault)]
 #[serde(deny_unknown_fields, default)]
 pub struct ArchiveConfig {
     /// Whether the node stores the records that it receives. Defaults to true.
+    #[default(true)]
     pub enabled: bool,
     /// The directory. Defaults to `archive` in the data directory.
     pub path: Option<PathBuf>,
     /// The days after their arrival for which records are retained. Defaults to 30.
+    #[default(30)]
     pub retention_days: u32,
     /// The size in gigabytes above which the oldest segments are deleted. Defaults to half of the
     /// file system. Under a legal hold, senders wait instead.
     pub max_gb: Option<f64>,
     /// The seconds after which new records are sealed into a segment and copied. Defaults to 900.
+    #[default(900)]
     pub seal_secs: u64,
     /// The size in MiB at which they are sealed earlier. Sealing needs about three times as much
     /// memory. Defaults to 32.
+    #[default(32)]
     pub seal_mb: u64,
     /// Whether the node stores copies of the segments of other nodes and, if it is alone in its
     /// region, copies its own to the standby region. Defaults to true.
+    #[default(true)]
     pub copies: bool,
     /// Pushed sources whose analysis may be deferred under overload, such as `netflow:*`. None by
     /// default.
@@ -51,22 +57,6 @@ pub struct BucketConfig {
     /// PyArrow's `read_table` and pandas need `false`. Change it only together with `url`. Defaults
     /// to true.
     pub partition_columns: Option<bool>,
-}
-
-impl Default for ArchiveConfig {
-    fn default() -> Self {
-        Self {
-            enabled: true,
-            path: None,
-            retention_days: 30,
-            max_gb: None,
-            seal_secs: 900,
-            seal_mb: 32,
-            copies: true,
-            low_priority: Vec::new(),
-            bucket: None,
-        }
-    }
 }
 
 /// An invalid setting in `[archive]`.

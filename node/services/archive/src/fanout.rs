@@ -1,9 +1,8 @@
 //! Distributes a search over the nodes, and runs this node's part of it.
 //!
 //! The node that receives a search lists the segments of all members, *plans* which member scans
-//! each, and merges the results. The *goal* lists the outputs, such as counts or a page of events.
-//! Whatever cannot be searched becomes a gap in the response instead of an error. A backtest's
-//! *subject* is what it runs, such as a rule.
+//! each, and merges the results. Whatever cannot be searched becomes a gap in the response instead
+//! of an error. A backtest's *subject* is what it runs, such as a rule.
 
 use crate::client::{self, CALL_TIMEOUT};
 use crate::message::{ArchiveRequest, ArchiveResponse, Gaps, Scan, Selection, Task};

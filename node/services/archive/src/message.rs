@@ -6,7 +6,7 @@
 use crate::frame::Frame;
 use crate::inventory::{Day, Page};
 use crate::segment::SegmentInfo;
-use cluster::rpc::{Error, Message};
+use cluster::rpc::Error;
 use domain::codec;
 use domain::codec::Retired;
 use search::{
@@ -141,18 +141,4 @@ pub(crate) fn decode_scanned(bytes: &[u8]) -> Result<(Collector, Gaps), Error> {
     Ok((found, gaps))
 }
 
-macro_rules! binary_message {
-    ($($name:ty),+) => {$(
-        impl Message for $name {
-            fn encode(&self) -> Result<Vec<u8>, Error> {
-                codec::encode_varint(VERSION, self).map_err(Error::malformed)
-            }
-
-            fn decode(bytes: &[u8]) -> Result<Self, Error> {
-                codec::decode_varint(VERSION, bytes).map_err(Error::malformed)
-            }
-        }
-    )+};
-}
-
-binary_message!(ArchiveRequest, ArchiveResponse);
+cluster::binary_messages!(ArchiveRequest, ArchiveResponse; VERSION, codec::encode_varint, codec::decode_varint);

@@ -1,7 +1,7 @@
 //! The messages of the incident service. Their encoding is positional: only append variants.
 
 use crate::limits::MAX_RANKED_ENTITIES;
-use cluster::rpc::{self, Message};
+use cluster::rpc::{self};
 use domain::activity::Trace;
 use domain::codec::Retired;
 use domain::timeline::{Match, MatchKey, Step};
@@ -226,18 +226,4 @@ impl Outcome {
     }
 }
 
-macro_rules! binary_message {
-    ($($name:ty),*) => {$(
-        impl Message for $name {
-            fn encode(&self) -> Result<Vec<u8>, rpc::Error> {
-                codec::encode(VERSION, self).map_err(rpc::Error::malformed)
-            }
-
-            fn decode(bytes: &[u8]) -> Result<Self, rpc::Error> {
-                codec::decode(VERSION, bytes).map_err(rpc::Error::malformed)
-            }
-        }
-    )*};
-}
-
-binary_message!(IncidentRequest, IncidentResponse);
+cluster::binary_messages!(IncidentRequest, IncidentResponse; VERSION, codec::encode, codec::decode);

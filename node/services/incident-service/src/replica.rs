@@ -1,6 +1,6 @@
 //! A node's copy of the incident records.
 //!
-//! They merge in any order. Nodes compare them by one digest per *bucket* of keys. Names under a
+//! Records merge in any order. Nodes compare them by one digest per *bucket* of keys. Names under a
 //! privacy *erasure* are masked before a record is stored.
 
 use crate::limits::MAX_RECORDS_PER_MESSAGE;

@@ -42,7 +42,6 @@ use std::time::Duration;
 
 pub struct NotifierDeps {
     pub transport: Arc<Transport>,
-    /// The control log.
     pub view: ControlLogReader,
     pub me: LocalNode,
     pub cluster: Arc<dyn ClusterView>,

@@ -1,11 +1,11 @@
 //! Credentials in channel settings.
 
 use serde::{Deserialize, Serialize};
-use std::fmt;
 
 /// A string that never appears in responses, logs or errors.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
 #[serde(transparent)]
+#[debug("Secret")]
 pub struct Secret(String);
 
 impl Secret {
@@ -15,11 +15,5 @@ impl Secret {
 
     pub fn expose(&self) -> &str {
         &self.0
-    }
-}
-
-impl fmt::Debug for Secret {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Secret")
     }
 }

@@ -6,21 +6,17 @@
 use crate::archive::{Manifest, Pack};
 use crate::error::{Error, Result};
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 
 pub const FILE: &str = "index.json";
 const FORMAT_VERSION: u32 = 1;
 
 /// The latest version of each pack, sorted by name.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, SmartDefault)]
 pub struct Index {
+    #[default(FORMAT_VERSION)]
     format: u32,
     pub packs: Vec<Manifest>,
-}
-
-impl Default for Index {
-    fn default() -> Self {
-        Self { format: FORMAT_VERSION, packs: Vec::new() }
-    }
 }
 
 /// Returns the location of a file in an index, which users may also name by its `index.json`. The

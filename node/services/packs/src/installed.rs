@@ -9,6 +9,7 @@ use crate::error::{Error, Result};
 use pipeline::adapters::parsers::ParserStore;
 use rulebook::RuleStore;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use std::collections::{BTreeMap, BTreeSet};
 use vault::signing::PublicKey;
 
@@ -69,16 +70,11 @@ fn parser_hash(yaml: &str) -> String {
 }
 
 /// The content of `packs.json`.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, SmartDefault)]
 pub struct Installed {
+    #[default(FORMAT_VERSION)]
     format: u32,
     pub packs: BTreeMap<String, InstalledPack>,
-}
-
-impl Default for Installed {
-    fn default() -> Self {
-        Self { format: FORMAT_VERSION, packs: BTreeMap::new() }
-    }
 }
 
 impl Installed {

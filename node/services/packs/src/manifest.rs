@@ -1,8 +1,8 @@
 //! The name, version and limits of a pack.
 
+use derive_more::Display;
 use semver::Version;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 
 pub(crate) const MANIFEST: &str = "pack.toml";
 
@@ -11,7 +11,8 @@ pub const MAX_BYTES: u64 = 64 << 20;
 const MAX_NAME_BYTES: usize = 64;
 
 /// The content of `pack.toml`.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, Display)]
+#[display("{} {}", self.name, self.version)]
 pub struct Manifest {
     pub name: PackName,
     pub version: Version,
@@ -26,15 +27,10 @@ impl Manifest {
     }
 }
 
-impl fmt::Display for Manifest {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.name, self.version)
-    }
-}
-
 /// A name that is safe in a path and in a URL.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
 #[serde(try_from = "String")]
+#[display("{_0}")]
 pub struct PackName(String);
 
 impl TryFrom<String> for PackName {
@@ -51,11 +47,5 @@ impl TryFrom<String> for PackName {
         Err(format!(
             "a pack's name has 1 to {MAX_NAME_BYTES} lowercase letters, digits and hyphens"
         ))
-    }
-}
-
-impl fmt::Display for PackName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
     }
 }

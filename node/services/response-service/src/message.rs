@@ -5,6 +5,7 @@ use cluster::rpc::JsonMessage;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
+use strum::IntoStaticStr;
 use utoipa::ToSchema;
 
 /// A request to the response service.
@@ -311,8 +312,9 @@ pub struct RunEffectSummary {
 }
 
 /// An answer to a run's question.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum AnswerKind {
     /// Approve the step.
     Approve,
@@ -326,12 +328,7 @@ pub enum AnswerKind {
 
 impl AnswerKind {
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Approve => "approve",
-            Self::Reject => "reject",
-            Self::Done => "done",
-            Self::Again => "again",
-        }
+        self.into_str()
     }
 }
 

@@ -10,6 +10,7 @@ use pipeline::adapters::documents::is_private_name;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
+use strum::IntoStaticStr;
 use vault::signing::PublicKey;
 
 const FORMAT: u32 = 1;
@@ -20,8 +21,9 @@ pub const DEFAULT_LOOK_BACK_DAYS: u32 = 7;
 const MAX_LOOK_BACK_DAYS: u32 = 90;
 
 /// The kind of content at a subscription's URL. The content takes the subscription's name.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum ContentKind {
     /// An indicator list. The archive of the last `look_back_days` is searched for additions.
     Indicators { look_back_days: u32 },
@@ -35,12 +37,7 @@ pub enum ContentKind {
 
 impl ContentKind {
     pub const fn name(&self) -> &'static str {
-        match self {
-            Self::Indicators { .. } => "indicators",
-            Self::Rules { .. } => "rules",
-            Self::Pack { .. } => "pack",
-            Self::Context => "context",
-        }
+        self.into_str()
     }
 
     pub const fn default_interval_secs(&self) -> u64 {

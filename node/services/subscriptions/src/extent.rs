@@ -3,27 +3,26 @@
 //! A publisher may send an error message or a truncated file with the status 200, and either can
 //! be valid content. What gives it away is how much of the current version it lacks.
 
+use derive_more::Display;
 use enrichment::TableSummary;
 use formatting::{bytes, plural};
-use std::fmt;
 
 /// An error message has a few links at most. A short list also gains or loses this many indicators
 /// in ordinary updates.
 const FEW_INDICATORS: u64 = 10;
 
 /// The kind and the amount of some content.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display)]
 pub enum Extent {
+    #[display("{}", plural(*_0, "indicator", "indicators"))]
     Indicators(u64),
+    #[display("{}", plural(*_0, "rule", "rules"))]
     Rules(u64),
     /// The rows of a table of networks, hosts or accounts.
-    Rows {
-        of: &'static str,
-        rows: u64,
-    },
-    Geoip {
-        size: u64,
-    },
+    #[display("{} by {of}", plural(*rows, "row", "rows"))]
+    Rows { of: &'static str, rows: u64 },
+    #[display("a GeoIP database of {}", bytes(*size))]
+    Geoip { size: u64 },
 }
 
 impl Extent {
@@ -53,16 +52,5 @@ impl Extent {
     /// Returns whether this could be the links in an error message.
     pub const fn is_few_indicators(self) -> bool {
         matches!(self, Self::Indicators(..=FEW_INDICATORS))
-    }
-}
-
-impl fmt::Display for Extent {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match *self {
-            Self::Indicators(count) => f.write_str(&plural(count, "indicator", "indicators")),
-            Self::Rules(count) => f.write_str(&plural(count, "rule", "rules")),
-            Self::Rows { of, rows } => write!(f, "{} by {of}", plural(rows, "row", "rows")),
-            Self::Geoip { size } => write!(f, "a GeoIP database of {}", bytes(size)),
-        }
     }
 }

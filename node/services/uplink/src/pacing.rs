@@ -7,17 +7,14 @@
 //! is the network link between them.
 
 use crate::protocol::{MIN_REPORT_BYTES, REPORT_BYTES};
+use smart_default::SmartDefault;
 
+#[derive(SmartDefault)]
 pub(crate) struct Pacing {
+    #[default(REPORT_BYTES)]
     bytes: usize,
     /// Whether the next report is the empty one that follows a failure.
     is_probing: bool,
-}
-
-impl Default for Pacing {
-    fn default() -> Self {
-        Self { bytes: REPORT_BYTES, is_probing: false }
-    }
 }
 
 impl Pacing {

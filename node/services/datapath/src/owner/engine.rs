@@ -1,8 +1,6 @@
 //! The detection engine of a cluster node. It admits jobs one at a time and dispatches their events
 //! to the shards. The verdict writer reports when their verdicts are durable.
 //!
-//! A *barrier* has all jobs before it committed.
-//!
 //! A request's *target* is the site of its events. A node *claims* a workload by loading its entity
 //! state, and admits its events only afterwards.
 

@@ -15,6 +15,7 @@ pub use activity::{
 };
 pub use arrivals::{Arrivals, LogType};
 pub use channels::{ChannelSet, IMPORTANT_CHANNELS, MAX_WINDOWS_HOSTS};
+use smart_default::SmartDefault;
 pub use tally::{RejectReason, Tally};
 pub use waiting::WaitingInput;
 
@@ -172,29 +173,18 @@ fn describe(reason: RejectReason, counter: &Counter) -> Option<String> {
 }
 
 /// The ingest counters of a node since its start.
+#[derive(SmartDefault)]
 pub struct IngestStats {
+    #[default(Arc::new(SystemClock::start()))]
     clock: Arc<dyn Clock>,
     sources: Mutex<BTreeMap<String, SourceCounters>>,
     activity: Mutex<Activity>,
     /// The attempts to open each listener or stream.
     connections: CallStats,
+    #[default(AtomicU64::new(0))]
     received: AtomicU64,
     pub quality: Arc<SourceQuality>,
     pub waiting: WaitingInput,
-}
-
-impl Default for IngestStats {
-    fn default() -> Self {
-        Self {
-            clock: Arc::new(SystemClock::start()),
-            sources: Mutex::default(),
-            activity: Mutex::default(),
-            connections: CallStats::default(),
-            received: AtomicU64::new(0),
-            quality: Arc::default(),
-            waiting: WaitingInput::default(),
-        }
-    }
 }
 
 /// Returns the entry of `name`, or the shared one if the map is full.

@@ -11,6 +11,7 @@ use host::clock::{Clock as _, SystemClock};
 use observability::health::{DataQualityIssue, HealthDetails, MissingSourceField};
 use observability::{Metrics, Reporter, gauge};
 use pipeline::missing_fields::{FieldCounts, MissingField};
+use smart_default::SmartDefault;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -73,15 +74,11 @@ impl MonitoredSource {
 }
 
 /// The quality monitors of a node's sources.
+#[derive(SmartDefault)]
 pub struct SourceQuality {
+    #[default(SystemClock::start())]
     clock: SystemClock,
     monitors: Mutex<BTreeMap<SourceKey, MonitoredSource>>,
-}
-
-impl Default for SourceQuality {
-    fn default() -> Self {
-        Self { clock: SystemClock::start(), monitors: Mutex::default() }
-    }
 }
 
 /// Returns whether a change concerns the order and spacing of records.

@@ -22,6 +22,7 @@ use crate::protocol::message::CheckpointPart;
 use actors::losses::{Loss, Losses};
 use actors::ports::ThreadMode;
 use coordination::spread::WORKLOADS;
+use derive_more::{From, Into};
 use domain::lock;
 use features::state::MAX_PACKED_ENTRY_BYTES;
 use std::collections::BTreeMap;
@@ -38,7 +39,7 @@ const _: () = assert!(
 );
 
 /// The epoch and sequence number of a checkpoint. Greater is newer.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, From, Into)]
 pub struct CheckpointVersion {
     pub epoch: u64,
     pub sequence: u64,
@@ -53,19 +54,6 @@ impl CheckpointVersion {
     fn to_bytes(self) -> Vec<u8> {
         let packed = (u128::from(self.epoch) << u64::BITS) | u128::from(self.sequence);
         packed.to_le_bytes().to_vec()
-    }
-}
-
-/// Messages and stored entries have a version as a pair.
-impl From<(u64, u64)> for CheckpointVersion {
-    fn from((epoch, sequence): (u64, u64)) -> Self {
-        Self { epoch, sequence }
-    }
-}
-
-impl From<CheckpointVersion> for (u64, u64) {
-    fn from(version: CheckpointVersion) -> Self {
-        (version.epoch, version.sequence)
     }
 }
 

@@ -5,6 +5,7 @@ use crate::config_error::InputConfigError;
 use async_nats::{Client, ConnectOptions, StatusCode, Subscriber};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use derive_more::{From, Into};
 use futures_util::StreamExt as _;
 use host::timezone::Timezone;
 use percent_encoding::percent_decode_str;
@@ -325,24 +326,14 @@ fn check(response: Value) -> Result<Value, String> {
 }
 
 /// Identifies a message across deliveries.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, From, Into,
+)]
 #[serde(from = "(u64, u64)", into = "(u64, u64)")]
 pub struct MessageId {
     pub sequence: u64,
     /// The time it was stored. A recreated stream reuses sequence numbers.
     nanos: u64,
-}
-
-impl From<(u64, u64)> for MessageId {
-    fn from((sequence, nanos): (u64, u64)) -> Self {
-        Self { sequence, nanos }
-    }
-}
-
-impl From<MessageId> for (u64, u64) {
-    fn from(id: MessageId) -> Self {
-        (id.sequence, id.nanos)
-    }
 }
 
 /// A message that waits for its acknowledgement.

@@ -13,12 +13,14 @@ use serde::ser::SerializeMap as _;
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
+use strum::IntoStaticStr;
 use utoipa::ToSchema;
 
 /// Bounds the size of the response, which has one item per document.
 const MAX_DOCUMENTS: usize = 1_000_000;
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 enum Action {
     Index,
     Create,
@@ -30,12 +32,7 @@ impl Action {
     const ALL: [Self; 4] = [Self::Index, Self::Create, Self::Update, Self::Delete];
 
     const fn name(self) -> &'static str {
-        match self {
-            Self::Index => "index",
-            Self::Create => "create",
-            Self::Update => "update",
-            Self::Delete => "delete",
-        }
+        self.into_str()
     }
 }
 

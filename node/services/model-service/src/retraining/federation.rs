@@ -86,21 +86,7 @@ impl rpc::Service for RegionalTrainer {
     }
 }
 
-macro_rules! binary_message {
-    ($($message:ty),*) => {$(
-        impl rpc::Message for $message {
-            fn encode(&self) -> Result<Vec<u8>, rpc::Error> {
-                codec::encode_varint(FORMAT, self).map_err(rpc::Error::malformed)
-            }
-
-            fn decode(bytes: &[u8]) -> Result<Self, rpc::Error> {
-                codec::decode_varint(FORMAT, bytes).map_err(rpc::Error::malformed)
-            }
-        }
-    )*};
-}
-
-binary_message!(RegionRequest, RegionResponse);
+cluster::binary_messages!(RegionRequest, RegionResponse; FORMAT, codec::encode_varint, codec::decode_varint);
 
 struct Region {
     /// The address of the node that answers for it.

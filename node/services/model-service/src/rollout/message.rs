@@ -4,9 +4,9 @@ use cluster::framing;
 use cluster::rpc::{Error, Message};
 use coordination::control_log::Hash;
 use coordination::rollout::TrialReport;
+use derive_more::Display;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
-use std::fmt;
 use utoipa::ToSchema;
 
 const VERSION: u8 = 1;
@@ -108,31 +108,24 @@ pub struct PlaybookView {
 }
 
 /// The state of a node's copy of a bundle. It is encoded as the text that it displays.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Display)]
 #[serde(from = "String", into = "String")]
 pub enum LocalBundleState {
     /// Tested and in memory.
+    #[display("ready")]
     Ready,
     /// Tested, but not needed in memory.
+    #[display("stored")]
     Stored,
     /// Not downloaded yet.
+    #[display("missing: {reason}")]
     Missing { reason: String },
     /// Unusable, because its self-test failed or its signature is not trusted.
+    #[display("refused: {reason}")]
     Refused { reason: String },
     /// A state in the words of another release.
+    #[display("{_0}")]
     Other(String),
-}
-
-impl fmt::Display for LocalBundleState {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Ready => f.write_str("ready"),
-            Self::Stored => f.write_str("stored"),
-            Self::Missing { reason } => write!(f, "missing: {reason}"),
-            Self::Refused { reason } => write!(f, "refused: {reason}"),
-            Self::Other(text) => f.write_str(text),
-        }
-    }
 }
 
 impl From<LocalBundleState> for String {

@@ -8,16 +8,17 @@
 use crate::stored::outcome::decode_outcome;
 use cluster::replication::ReplicatedFinding;
 use coordination::control_log::ControlLog;
+use derive_more::Display;
 use domain::{FindingId, Text};
 use incidents::{IncidentId, Snapshot};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
 /// The length of a run's key, which must be unique within one incident.
 const KEY_DIGITS: usize = 12;
 
 /// The ID of a run that an incident started. Stored runs depend on its derivation.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Display)]
+#[display("{}-{}", self.finding, self.key)]
 pub(super) struct RunId {
     finding: FindingId,
     /// A hash of the entity and the playbook's name.
@@ -36,12 +37,6 @@ impl RunId {
     fn parse(text: &str) -> Option<Self> {
         let (finding, key) = text.split_once('-').filter(|(_, key)| key.len() == KEY_DIGITS)?;
         Some(Self { finding: finding.parse().ok()?, key: key.into() })
-    }
-}
-
-impl fmt::Display for RunId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-{}", self.finding, self.key)
     }
 }
 

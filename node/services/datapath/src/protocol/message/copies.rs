@@ -1,6 +1,6 @@
 //! The data that the parts of a divided site exchange through the node that receives its logs.
 //!
-//! It has its raw record only if a division has *passed* a match for it, because the parent site
+//! A copy has its raw record only if a division has *passed* a match for it, because the parent site
 //! may then show it in a finding.
 
 use domain::{Event, Text};

@@ -5,9 +5,11 @@ use pipeline::recognition::UntypedCounts;
 use pipeline::relays::Relays;
 use rules::RuleSet;
 use std::collections::BTreeMap;
+use strum::{IntoStaticStr, VariantArray};
 
 /// The reason a record was not analyzed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case", const_into_str)]
 pub enum RejectReason {
     Malformed,
     Oversized,
@@ -25,28 +27,10 @@ pub enum RejectReason {
 }
 
 impl RejectReason {
-    pub const ALL: [Self; 8] = [
-        Self::Malformed,
-        Self::Oversized,
-        Self::MissingHeader,
-        Self::Truncated,
-        Self::Duplicate,
-        Self::Unsupported,
-        Self::MissingTemplate,
-        Self::Overload,
-    ];
+    pub const ALL: [Self; 8] = domain::variants();
 
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Malformed => "malformed",
-            Self::Oversized => "oversized",
-            Self::MissingHeader => "missing_header",
-            Self::Truncated => "truncated",
-            Self::Duplicate => "duplicate",
-            Self::Unsupported => "unsupported",
-            Self::MissingTemplate => "missing_template",
-            Self::Overload => "overload",
-        }
+        self.into_str()
     }
 }
 

@@ -4,6 +4,7 @@ use crate::protocol::message::DataResponse;
 use coordination::stall::STALL_TIME;
 use domain::lock;
 use host::clock::{Clock as _, SystemClock};
+use smart_default::SmartDefault;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
@@ -21,15 +22,11 @@ struct Attempts {
 }
 
 /// The unsuccessful attempts of each site, by workload.
+#[derive(SmartDefault)]
 pub struct WaitingInput {
+    #[default(SystemClock::start())]
     clock: SystemClock,
     sites: Mutex<BTreeMap<u32, Attempts>>,
-}
-
-impl Default for WaitingInput {
-    fn default() -> Self {
-        Self { clock: SystemClock::start(), sites: Mutex::default() }
-    }
 }
 
 impl WaitingInput {
