@@ -72,7 +72,8 @@ impl CommittedState {
 
     /// Returns the journal events for a request that is applied for the first time.
     ///
-    /// `log` is the state after the request, and `index_of` maps a node ID to its index in the plan.
+    /// `log` is the state after the request, and `index_of` maps a node ID to its index in the
+    /// plan.
     pub fn record_applied(
         &mut self,
         index: u64,

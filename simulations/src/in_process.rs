@@ -38,8 +38,8 @@ use crate::experiment::Trigger;
 use crate::ingest;
 use crate::intruders::Intruders;
 use crate::journal::{Journal, JournalEvent};
+use crate::outcome::RunOutcome;
 use crate::plan::{FaultAction, MILLI, Micros, Plan, SECOND};
-use crate::run::RunOutcome;
 use crate::schedule::{self, FaultInjector as _, Termination};
 use clients::ClientContext;
 use cluster::coordinator::SharedFence;
@@ -334,7 +334,8 @@ impl InProcessWorld {
         let acting = leases.range(..WORKLOADS).count() as u32;
         self.sites[node] = leases.len() as u32 - acting;
         if acting != self.acting[node] {
-            if acting < self.acting[node] {
+            // A node that hands over its workloads also has fewer leases, but no longer owns them.
+            if acting < self.acting[node] && acting < self.owned_workloads(node) {
                 self.record(node, JournalEvent::Sometimes("lease-lapsed"));
             }
             let has_gained = acting > self.acting[node];
@@ -344,6 +345,13 @@ impl InProcessWorld {
                 self.on_trigger(Trigger::Owner, node);
             }
         }
+    }
+
+    /// Returns the number of shared workloads that the control log assigns to a node.
+    fn owned_workloads(&self, node: usize) -> u32 {
+        let observer = lock(&self.env.observer);
+        let shared = observer.committed.owners.range(..WORKLOADS);
+        shared.filter(|(_, assigned)| assigned.owner == observer.ids[node]).count() as u32
     }
 
     /// Records the digests of a node's control log and findings, unless it is down.

@@ -26,6 +26,7 @@ mod learnt;
 pub mod library;
 pub mod mutants;
 mod operations;
+pub mod outcome;
 pub mod plan;
 #[cfg(target_os = "linux")]
 pub mod processes;

@@ -36,8 +36,8 @@ mod watch;
 
 use self::cluster::Cluster;
 use self::harness::Harness;
+use crate::outcome::RunOutcome;
 use crate::plan::{FaultAction, Micros, Plan};
-use crate::run::RunOutcome;
 use std::fmt::Display;
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;

@@ -7,6 +7,7 @@ use crate::experiment::{Experiment, ProbeMode, Threshold, WorkloadKind, WorldKin
 use crate::in_process;
 use crate::invariants::{self, CheckResult};
 use crate::journal::{Journal, JournalEntry, JournalEvent, Operation, OperationResult};
+use crate::outcome::RunOutcome;
 use crate::plan::{FaultAction, Plan, SECOND};
 use crate::simulator::Traffic;
 use measures::measure;
@@ -33,20 +34,6 @@ pub struct OperationCounts {
     pub failed: u64,
     /// May or may not have been performed.
     pub unknown: u64,
-}
-
-/// The raw result of a run.
-#[derive(Debug, Default)]
-pub struct RunOutcome {
-    pub journal: Journal,
-    /// A hash of all delivered events.
-    pub trace: u64,
-    /// Number of delivered events.
-    pub steps: u64,
-    /// Each node's traffic to the others. Only the in-process world measures it.
-    pub traffic: Vec<Traffic>,
-    /// Parts of the plan that the world could not carry out.
-    pub skipped: Vec<String>,
 }
 
 /// A finished and evaluated run.
@@ -172,7 +159,8 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
 
     for entry in &journal.entries {
         match &entry.event {
-            JournalEvent::Sometimes(goal) => {
+            // Forming the cluster, which is recorded at time 0, involves no fault.
+            JournalEvent::Sometimes(goal) if entry.at > 0 => {
                 goals.insert(*goal);
             }
             JournalEvent::Leads { term } => {

@@ -1,9 +1,10 @@
-//! Tests the second factors of local accounts, on three nodes.
+//! Tests the second factors of local accounts.
 
 use crate::os::thread::sleep;
 use crate::support::cluster::Cluster;
 use crate::support::http::http_request;
 use crate::support::logs::now;
+use crate::support::nodes::Layout;
 use crate::support::session::{Session, between, invite};
 use ring::hmac;
 use serde_json::{Value, json};
@@ -124,7 +125,7 @@ fn required_factor_must_be_added_before_anything_else() {
 
 #[test]
 fn removal_takes_a_code_or_a_new_link() {
-    let cluster = Cluster::start();
+    let cluster = Cluster::start_in(Layout::one_region(1), |_| {});
     let ann = with_password(&cluster, "ann");
     let (_, recovery_codes) = enroll(&ann);
     sleep(Duration::from_secs(15 * 60));

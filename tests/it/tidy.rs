@@ -97,7 +97,7 @@ const HOST_EXEMPTIONS: &[(&str, &str)] = &[
     ("node/services/privacy/src/service.rs", "tokio's clock, which simulations pause"),
     ("node/standalone/src/bench.rs", "a measurement paces its load by the clock"),
     ("simulations/src/experiment/stop.rs", "reads how much memory is left, and how long it took"),
-    ("simulations/src/in_process/clients.rs", "tokio's clock, which the world steps"),
+    ("simulations/src/client.rs", "tokio's clock, which the in-process world steps"),
     ("simulations/src/simulator/net.rs", "tokio's clock, which the world steps"),
     ("simulations/src/run_dir.rs", "the temporary directories of runs"),
     ("simulations/src/in_process/environment.rs", "writes the configuration of simulated nodes"),

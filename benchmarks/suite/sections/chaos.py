@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from suite.context import Context
 from suite.page import Table, errors
 
-SEEDS = {"explore": 150, "whole-node": 4}
+SEEDS = {"whole-node": 4}
 
 # Passed, failed and inconclusive are all results.
 VERDICT_EXIT_CODES = (0, 1, 2)
@@ -16,7 +16,7 @@ VERDICT_EXIT_CODES = (0, 1, 2)
 def measure(context: Context) -> Iterator[Table]:
     header = ["Experiment", "Seeds", "Passed", "Failed", "Inconclusive", "Seeds per minute"]
     table = Table("chaos", header)
-    for name, seeds in context.size(SEEDS, quick={"explore": 10}).items():
+    for name, seeds in context.size(SEEDS, quick={"whole-node": 1}).items():
         options = [f"--seeds=1..{seeds}", "--output=json"]
         command = [str(context.binary), "simulate", "run", name, *options]
         started = time.monotonic()

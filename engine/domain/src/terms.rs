@@ -58,8 +58,6 @@ pub enum TermKind {
     Reach,
 }
 
-impl TermKind {}
-
 /// The priority of a term. The smallest is kept: the most severe event, then the earliest in its
 /// hour. Later events therefore rarely change a full set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -89,20 +89,20 @@ pub enum Change {
     },
     /// The incident's severity, tactics and victims when it opened, or after it grew.
     Reached(Reach),
-    /// The severity that an analyst chose, and the detected one at that time. Requires level 4.
+    /// The severity that an analyst chose, and the detected one at that time.
     Severity {
         chosen: Option<Severity>,
         detected: Severity,
     },
-    /// Removes a tag or a pinned event. A concurrent addition survives. Requires level 4.
+    /// Removes a tag or a pinned event. A concurrent addition survives.
     Withdrawn(CommentId),
-    /// A step of a playbook run for one of the findings. Requires level 4.
+    /// A step of a playbook run for one of the findings.
     Response {
         run: Text,
         playbook: Text,
         step: ResponseStep,
     },
-    /// A notification channel has opened this ticket for the incident. Requires level 5.
+    /// A notification channel has opened this ticket for the incident.
     Ticket {
         channel: Text,
         number: Text,

@@ -1,6 +1,7 @@
 //! Decoder state that persists across the requests of one sender.
 //!
-//! A shipper sends a file's header only once, and the rows in later requests cannot be parsed without it.
+//! A shipper sends a file's header only once, and the rows in later requests cannot be parsed
+//! without it.
 
 use crate::formats::Headers;
 use crate::formats::zeek_tsv::Layouts;

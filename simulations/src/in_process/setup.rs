@@ -33,8 +33,8 @@ const COMMIT_TIMEOUT: Duration = Duration::from_secs(10);
 
 const KEY_LIFETIME_SECS: f64 = 90.0 * 86_400.0;
 
-/// Maximum number of findings that analysts triage.
-const MAX_FINDINGS: u32 = 256;
+/// Maximum number of findings that analysts triage: a few for each partition of the digests.
+const MAX_FINDINGS: u32 = 1_024;
 
 impl InProcessWorld {
     pub(super) fn set_up(&mut self) -> Result<(), Error> {

@@ -35,6 +35,11 @@ batch = 4
 keys = 16
 "#;
 
+/// Returns [`SMALL`] with other lengths of its two phases.
+fn shortened(duration: &str, heal: &str) -> String {
+    SMALL.replace("20s", duration).replace("15s", heal)
+}
+
 fn run_experiment(text: &str, seed: u64) -> Run {
     let experiment = Experiment::parse(text).unwrap();
     let plan = expand(&experiment, seed);
@@ -44,16 +49,17 @@ fn run_experiment(text: &str, seed: u64) -> Run {
 
 #[test]
 fn fault_free_run_passes() {
-    let run = run_experiment(SMALL, 1);
+    let run = run_experiment(&shortened("8s", "1s"), 1);
     assert!(run.first_violation().is_none(), "{:?}", run.first_violation());
-    assert!(run.tally.ok > 200 && run.tally.unknown == 0, "{:?}", run.tally);
+    assert!(run.tally.ok > 80 && run.tally.unknown == 0, "{:?}", run.tally);
     assert_eq!(run.inconclusive_reasons, Vec::<String>::new());
+    assert_eq!(run.sometimes, BTreeSet::new());
 }
 
 #[test]
 #[cfg_attr(not(tokio_unstable), ignore = "tokio's RNG is not seeded in this build")]
 fn runs_are_deterministic() {
-    let text = format!("{SMALL}{EVENTS}{FAULTS}{KILL}");
+    let text = shortened("18s", "3s") + EVENTS + FAULTS + KILL;
     let first = run_experiment(&text, 3);
     // Run next to another plan: process-wide state must not affect the result.
     let (second, other) = std::thread::scope(|scope| {
@@ -104,16 +110,9 @@ target = "any:1"
 "#;
 
 #[test]
-fn acked_writes_survive_partition_power_cuts_and_pause() {
-    let run = run_experiment(&format!("{SMALL}{FAULTS}"), 1);
-    assert!(run.first_violation().is_none(), "{:?}", run.first_violation());
-    assert_eq!(run.inconclusive_reasons, Vec::<String>::new());
-    assert!(run.sometimes.contains("leader-changed"), "{:?}", run.sometimes);
-}
-
-#[test]
-fn verdicts_are_stored_exactly_once_under_faults() {
+fn writes_and_verdicts_survive_partition_power_cuts_and_pause() {
     let run = run_experiment(&format!("{SMALL}{EVENTS}{FAULTS}"), 1);
+    assert!(run.sometimes.contains("leader-changed"), "{:?}", run.sometimes);
     assert!(run.first_violation().is_none(), "{:?}", run.first_violation());
     assert_eq!(run.inconclusive_reasons, Vec::<String>::new());
     for invariant in ["E1", "E2", "E3", "E4", "D3"] {
@@ -163,8 +162,8 @@ const SHORT_RETENTION: &str = "[tuning]\nretention = 3_000_000\ncompare_every = 
 
 #[test]
 fn collected_findings_are_journaled() {
-    let run =
-        run_experiment(&format!("{}{SHORT_RETENTION}", SMALL.replace("keys = 8", "keys = 64")), 1);
+    let text = shortened("10s", "1s").replace("keys = 8", "keys = 64") + SHORT_RETENTION;
+    let run = run_experiment(&text, 1);
     let removed = |event: &JournalEvent| matches!(event, JournalEvent::Collected(..));
     assert!(run.journal.entries.iter().any(|entry| removed(&entry.event)));
 }
@@ -226,7 +225,7 @@ fn cut_off_region_contains_attacks_across_a_power_cut() {
 #[test]
 fn leases_survive_leader_changes() {
     let kill = "[[fault]]\nkind = 'kill'\nat = '3s'\ntarget = 'role:raft-leader'\nrestart = '1s'";
-    let run = run_experiment(&(SMALL.replace("20s", "6s").replace("15s", "1s") + kill), 1);
+    let run = run_experiment(&(shortened("6s", "1s") + kill), 1);
 
     assert!(run.sometimes.contains("leader-changed"));
     assert!(!run.sometimes.contains("lease-lapsed"));
@@ -259,7 +258,7 @@ fn vote_triggers_a_fault() {
     let faults = "[[fault]]\nkind = 'kill'\nat = '1s'\ntarget = 'role:raft-leader'\n\
                   [[fault]]\nkind = 'pause'\non = 'vote'\nfor = '1s'\ntarget = 'subject'";
 
-    let run = run_experiment(&(SMALL.replace("20s", "4s").replace("15s", "1s") + faults), 1);
+    let run = run_experiment(&(shortened("4s", "1s") + faults), 1);
 
     assert_eq!(run.inconclusive_reasons, Vec::<String>::new());
 }

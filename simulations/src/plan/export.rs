@@ -252,6 +252,9 @@ mod tests {
                 if let Some(work) = plan.workloads.first_mut() {
                     work.only = Some(vec![(0, seed as u32), (1, 7)]);
                 }
+                let json = serde_json::to_string(&plan).unwrap();
+                assert_eq!(serde_json::from_str::<Plan>(&json).unwrap(), plan, "{name}");
+
                 let file = to_experiment(&plan, &experiment);
                 let file = file.unwrap_or_else(|error| panic!("{name}, seed {seed}: {error}"));
                 let text = file.to_toml().unwrap();

@@ -120,7 +120,7 @@ pub(super) fn add_scenarios(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut Rng)
     if has(FaultFamily::Net) && rng.chance(0.25) {
         add_region_outage(plan, rng);
     }
-    if has(FaultFamily::Actor) && rng.chance(0.25) {
+    if has(FaultFamily::Actor) && rng.chance(0.4) {
         add_hung_detectors(plan, rng);
     }
     if has(FaultFamily::Actor) && rng.chance(0.25) {

@@ -18,12 +18,22 @@ fn replay(path: &Path) {
     assert_eq!(run.first_violation(), None, "{name}");
 }
 
-#[test]
-fn past_failures_stay_fixed() {
-    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/regressions");
-    let files: Vec<_> =
-        std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()).collect();
+fn replay_all(dir: &str) {
+    let entries = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(dir)).unwrap();
+    let paths = entries.map(|entry| entry.unwrap().path());
+    let files: Vec<_> = paths.filter(|path| path.is_file()).collect();
     assert!(!files.is_empty());
 
     crate::for_each_in_parallel(&files, |path| replay(path));
+}
+
+#[test]
+fn past_failures_stay_fixed() {
+    replay_all("tests/regressions");
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn past_failures_of_large_clusters_stay_fixed() {
+    replay_all("tests/regressions/large");
 }

@@ -40,10 +40,26 @@ impl RecoveredState {
         match promise {
             // A later leader may have truncated the log since.
             Promise::Log { term: promised, index } => term > promised || self.last >= Some(index),
-            Promise::Vote { term: promised, candidate } => {
-                let voted_for = self.vote.map(|vote| vote.leader_id.node_id);
-                term > promised || (term == promised && voted_for == Some(candidate))
-            }
+            // In openraft, a candidate with a higher ID supersedes a vote of the same term.
+            Promise::Vote { term: promised, candidate } => self
+                .vote
+                .is_some_and(|vote| (term, vote.leader_id.node_id) >= (promised, candidate)),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn vote_is_honored_by_itself_and_by_those_that_supersede_it() {
+        let is_honored_by = |term, candidate| {
+            let state = RecoveredState { vote: Some(Vote::new(term, candidate)), last: None };
+            state.honors(Promise::Vote { term: 4, candidate: 2 })
+        };
+
+        assert!(is_honored_by(4, 2) && is_honored_by(4, 3) && is_honored_by(5, 1));
+        assert!(!is_honored_by(4, 1) && !is_honored_by(3, 9));
     }
 }

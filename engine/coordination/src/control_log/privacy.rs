@@ -25,8 +25,6 @@ pub enum PrivacyChange {
     Unpseudonymize(Role),
 }
 
-impl PrivacyChange {}
-
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Privacy {
     /// Rises with each change of the erasures or holds.

@@ -52,8 +52,7 @@ impl Event {
         })
     }
 
-    /// Turns an API call into a generic event with the same fields, for a cluster with members
-    /// that cannot decode the class.
+    /// Turns an API call into a generic event with the same fields.
     pub fn demote_api_call(&mut self) {
         if self.is_api_call() {
             // Only the first field marks an API call, so any other in front of it removes the mark.

@@ -1,7 +1,7 @@
 //! The statistics that all parts of a divided site need, such as the prevalence of a server.
 //!
-//! Each gets copies of the other parts' logons, and of those of their events that are *news*: the
-//! first of their kind in a while. The statistics count distinct hosts, so the remaining events
+//! Each part gets copies of the other parts' logons, and of those of their events that are *news*:
+//! the first of their kind in a while. The statistics count distinct hosts, so the remaining events
 //! would not change them.
 
 use super::web_scripts::page_fact;

@@ -1,7 +1,7 @@
 //! `matches`: (finding, time, event) → an event of a finding's timeline, and `matches_order`:
 //! sequence number → finding, for evicting the timelines that were begun first.
 //!
-//! The *outline* summarizes it.
+//! The *outline* summarizes a finding's matches.
 
 use crate::{Result, StoreView, record};
 use domain::timeline::{Match, MatchKey, Outline};

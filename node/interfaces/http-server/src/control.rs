@@ -1,7 +1,7 @@
 //! The API's access to the control log, which holds users, credentials and the audit log. The log
 //! is either replicated by a cluster or local to one process.
 //!
-//! A *link* is its connection to one peer, whose `heard_ms` is the age of that peer's last
+//! A *link* is a node's connection to one peer, whose `heard_ms` is the age of that peer's last
 //! heartbeat.
 
 use super::problem::Problem;

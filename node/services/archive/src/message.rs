@@ -141,4 +141,7 @@ pub(crate) fn decode_scanned(bytes: &[u8]) -> Result<(Collector, Gaps), Error> {
     Ok((found, gaps))
 }
 
-cluster::binary_messages!(ArchiveRequest, ArchiveResponse; VERSION, codec::encode_varint, codec::decode_varint);
+cluster::binary_messages!(
+    ArchiveRequest, ArchiveResponse;
+    VERSION, codec::encode_varint, codec::decode_varint
+);

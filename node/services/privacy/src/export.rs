@@ -3,9 +3,9 @@
 //! A subject's data is whatever an erasure of it would cover, so an `Erasures` with only that
 //! subject serves as the filter.
 //!
-//! A profile is stored under *keys*, which are hashes of the name, some of them combined with a *product*
-//! such as `aws`. Hashes cannot be searched for a name, so a subject lists the keys that it may
-//! have, up to a fixed number.
+//! A profile is stored under *keys*, which are hashes of the name, some of them combined with a
+//! *product* such as `aws`. Hashes cannot be searched for a name, so a subject lists the keys that
+//! it may have, up to a fixed number.
 
 use crate::node_data::{NodeData, Result, covers_sample};
 use crate::times::parse_time;

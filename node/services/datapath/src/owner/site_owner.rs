@@ -1,8 +1,8 @@
 //! Handles the messages that reach the owner of a site.
 //!
-//! Before the engine analyzes them, the owner drops those that other nodes have analyzed, and adds
-//! to logons their counts across all sites. The site records each range after its divisions, in the
-//! slice `WHOLE_SOURCE`.
+//! Before the engine analyzes a share's events, the owner drops those that other nodes have
+//! analyzed, and adds to logons their counts across all sites. The site records each range after
+//! its divisions, in the slice `WHOLE_SOURCE`.
 
 use crate::owner::engine::{Admission, Engine, source_range};
 use crate::owner::identity::IdentitySite;

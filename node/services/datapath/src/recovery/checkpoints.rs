@@ -69,8 +69,7 @@ pub struct CheckpointStore {
     written: Mutex<BTreeMap<u32, usize>>,
 }
 
-/// Returns the limit on a workload's entries. Numbers from `WORKLOADS` on are sites, and lower ones
-/// are the shared workloads by which events are routed until all members support sites.
+/// Returns the limit on a workload's entries. Numbers from `WORKLOADS` on are sites.
 const fn max_states(workload: u32) -> usize {
     if workload < WORKLOADS { MAX_STATES_PER_WORKLOAD } else { MAX_STATES_PER_SITE }
 }

@@ -1,7 +1,6 @@
 //! Replicates the findings' filings to all nodes.
 //!
-//! One may instead hold a weak *signal*, which adds to an entity's risk without a finding and is
-//! kept while it is recent.
+//! A filing may hold a signal instead of names, and is then kept while it is recent.
 //!
 //! A node sends the filings that its analysis changed to each peer. Anti-entropy repairs the rest:
 //! a node whose filings have changed sends its digests, and then the buckets that differ.

@@ -5,7 +5,8 @@
 //! register: a write goes to all nodes and completes when a majority has it on disk, and a read
 //! takes the newest value among a majority.
 //!
-//! A request that is retried on the other side of the cut is then not recognized.
+//! In a detached region, a majority of the region suffices. A request that is retried on the other
+//! side of the cut is then not recognized.
 
 use crate::limits::REPLICATION_TIMEOUT;
 use crate::protocol::lane::call_encoded;

@@ -1,6 +1,7 @@
 //! Reads and stores the results of analysis on behalf of other nodes.
 //!
-//! A node with both can take over without counting those events again.
+//! A node with both the findings and the ledger entries can take over without counting those events
+//! again.
 
 use crate::protocol::lane::respond;
 use crate::protocol::message::{DataResponse, Durability, VerdictCopies};

@@ -3,7 +3,8 @@
 //! Copies are sent in commit order, one batch at a time; jobs that complete meanwhile form the next
 //! batch. Failed copies are not queued: the sender gets an error, and its retry replicates them.
 //!
-//! `region` needs a majority of this region's nodes, and `global` also a node in another region.
+//! The durability `region` needs a majority of this region's nodes, and `global` also a node in
+//! another region.
 
 use crate::limits::{
     MAX_COMPLETED_JOBS, MAX_COPIES_IN_FLIGHT, MAX_ENTRIES_PER_COPY, REPLICATION_TIMEOUT,

@@ -2,7 +2,7 @@
 //! the nodes in that region. It keeps no state between requests, so any of them can.
 //!
 //! The *coordinator* is the node that runs the training cycle. It asks each region for results
-//! computed from them, one event class at a time.
+//! computed from its own samples, one event class at a time.
 
 use super::cluster_state::LearningState;
 use super::{Retraining, RetrainingDeps};
@@ -86,7 +86,10 @@ impl rpc::Service for RegionalTrainer {
     }
 }
 
-cluster::binary_messages!(RegionRequest, RegionResponse; FORMAT, codec::encode_varint, codec::decode_varint);
+cluster::binary_messages!(
+    RegionRequest, RegionResponse;
+    FORMAT, codec::encode_varint, codec::decode_varint
+);
 
 struct Region {
     /// The address of the node that answers for it.

@@ -1,7 +1,7 @@
 //! Shadow scoring. Rescores a sample of events with each trial bundle and its baseline, on a
 //! separate thread and without effect, and counts the live verdicts.
 //!
-//! The leader promotes or rolls back the bundle by these counts.
+//! The leader promotes or rolls back the bundle by the counts of its trial.
 
 use super::limits::{MAX_QUEUED_PRETRAINED_SAMPLES, MAX_QUEUED_SAMPLES, PAUSE_FACTOR};
 use actors::detection::models::ModelHost;

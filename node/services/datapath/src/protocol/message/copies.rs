@@ -1,7 +1,7 @@
 //! The data that the parts of a divided site exchange through the node that receives its logs.
 //!
-//! A copy has its raw record only if a division has *passed* a match for it, because the parent site
-//! may then show it in a finding.
+//! A copy has its raw record only if a division has *passed* a match for it, because the parent
+//! site may then show it in a finding.
 
 use domain::{Event, Text};
 use rules::PassedMatch;
