@@ -1,7 +1,10 @@
 //! The state of one activity.
 
 use crate::key::Key;
-use domain::activity::{CONFIRMATION_SECS, CONFIRMING_TACTICS, Weight, tactics_within_hour};
+use crate::lineage::Lineage;
+use domain::activity::{
+    CONFIRMATION_SECS, CONFIRMING_TACTICS, HOSTILE_SECS, Weight, tactics_within_hour,
+};
 use domain::timeline::Match;
 use domain::{FindingClass, FindingId, Host, Severity, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -9,6 +12,9 @@ use std::collections::VecDeque;
 
 /// The evidence that an activity keeps. Its findings hold the rest.
 const MAX_EVIDENCE: usize = 16;
+
+/// The keys of one activity that are not those of processes.
+const MAX_MARKS: usize = 24;
 
 /// The plain steps that an activity remembers until it is confirmed.
 const MAX_RECENT_STEPS: usize = 16;
@@ -62,9 +68,8 @@ pub(crate) struct Activity {
     pub logon: Option<Key>,
     pub evidence: Vec<Evidence>,
     pub confirmed_until: Option<Timestamp>,
-    /// The keys of its processes, the least recently used first.
     #[serde(skip)]
-    pub processes: VecDeque<Key>,
+    pub processes: Lineage,
     /// The keys of its sessions and of what it has planted, oldest first.
     #[serde(skip)]
     pub marks: VecDeque<Key>,
@@ -86,6 +91,20 @@ impl Activity {
         self.confirmed_until.is_some_and(|end| self.last_seen <= end)
     }
 
+    pub fn keys(&self) -> impl Iterator<Item = Key> {
+        self.processes.keys().chain(self.marks.iter().copied())
+    }
+
+    /// Adds a mark, or makes it the newest. Returns the mark that has made room for it.
+    pub fn mark(&mut self, key: Key) -> Option<Key> {
+        // The first mark is that of the session. It lives longest, and stays first.
+        if self.marks.front() != Some(&key) {
+            self.marks.retain(|own| *own != key);
+            self.marks.push_back(key);
+        }
+        (self.marks.len() > MAX_MARKS).then(|| self.marks.remove(1))?
+    }
+
     /// Returns the strongest evidence, whose finding receives the activity's other steps.
     pub fn anchor(&self) -> Option<&Evidence> {
         self.evidence.iter().max_by_key(|own| (own.weight, own.severity, own.time))
@@ -104,7 +123,7 @@ impl Activity {
         let unusual = self.evidence.iter().filter(|own| own.weight > Weight::Routine);
         let (tactics, time) = tactics_within_hour(unusual.map(|own| (own.time, own.class)));
         let end = match new.weight {
-            Weight::Hostile => Some(Timestamp::from_micros(i64::MAX)),
+            Weight::Hostile => Some(new.time.plus_secs(HOSTILE_SECS)),
             _ => (tactics >= CONFIRMING_TACTICS).then(|| time.plus_secs(CONFIRMATION_SECS)),
         };
         self.confirmed_until = self.confirmed_until.max(end);

@@ -5,8 +5,8 @@
 
 use crate::activity::Activity;
 use crate::key::Key;
-use crate::table::{Activities, Node};
-use domain::activity::ActivityId;
+use crate::table::{Activities, Node, Role};
+use domain::activity::{ActivityId, HOSTILE_SECS};
 use domain::{SiteId, codec};
 use std::collections::BTreeMap;
 
@@ -30,6 +30,7 @@ impl Activities {
         let changed = self.changed.replace(BTreeMap::new()).unwrap_or_default();
         let save = |((site, id), owner): ((SiteId, ActivityId), u64)| {
             let mut nodes = self.nodes_of(site, id);
+            nodes.retain(|(_, node)| node.role != Role::KnownFile);
             // All nodes have the activity's ID, and zeros take the least room.
             for (_, node) in &mut nodes {
                 node.activity = ActivityId::default();
@@ -44,12 +45,16 @@ impl Activities {
 
     /// Restores an activity, unless the local one has come further.
     pub fn restore(&mut self, entry: &SavedEntry) -> Result<(), codec::Error> {
-        let (saved, nodes): (Activity, Vec<(Key, Node)>) =
+        let (mut saved, nodes): (Activity, Vec<(Key, Node)>) =
             codec::decode_varint(VERSION, &entry.bytes)?;
         let id = ActivityId(entry.key);
         if self.get(entry.site, id).is_some_and(|local| local.last_seen >= saved.last_seen) {
             return Ok(());
         }
+
+        // A stored confirmation may have no end.
+        let latest_end = saved.evidence.last().map(|own| own.time.plus_secs(HOSTILE_SECS));
+        saved.confirmed_until = saved.confirmed_until.min(latest_end);
 
         // The entry is stored already, and need not be saved again.
         let changed = self.changed.take();
@@ -59,6 +64,7 @@ impl Activities {
         for (key, node) in nodes {
             self.bind(entry.site, key, Node { activity: id, ..node });
         }
+        self.edit(entry.site, id).processes.protect_all();
         self.changed = changed;
 
         self.make_room(last_seen);

@@ -162,6 +162,15 @@ fn decode_powershell(word: &str) -> Option<String> {
     is_text.then(|| String::from_utf16_lossy(&units))
 }
 
+/// Returns the servers of the URLs in a command.
+pub fn url_hosts(command: &str) -> impl Iterator<Item = &str> {
+    let is_part = |c: char| c.is_ascii_alphanumeric() || "-._:@".contains(c);
+    command.split("://").skip(1).filter_map(move |rest| {
+        let authority = rest.split(|c| !is_part(c)).next()?;
+        authority.rsplit('@').next()?.split(':').next()
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -175,6 +175,7 @@ impl Activities {
 
         let activity = self.edit(site, into);
         activity.last_seen = activity.last_seen.max(merged.last_seen);
+        activity.processes.inherit(&merged.processes);
         activity.targets.extend(merged.targets);
         activity.targets.truncate(MAX_TERMS_PER_KIND);
         activity.attached.extend(merged.attached);

@@ -19,6 +19,7 @@ pub(crate) enum KeyKind {
     File = 7,
     Arguments = 8,
     RemoteFile = 9,
+    KnownFile = 10,
 }
 
 /// The host within which a key is unique, or the whole site for cloud logs.

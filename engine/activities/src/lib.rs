@@ -18,6 +18,7 @@ mod checkpoint;
 mod commands;
 mod evidence;
 mod key;
+mod lineage;
 mod news;
 mod placement;
 mod programs;
@@ -27,6 +28,7 @@ mod table;
 
 pub use activity::Evidence;
 pub use checkpoint::SavedEntry;
+pub use commands::url_hosts;
 pub use news::{FiledTerm, News};
 pub use placement::Placement;
 pub use programs::is_system_path;

@@ -17,6 +17,9 @@ const SAME_START_SECS: f64 = 5.0;
 /// The ports of SSH, RPC, SMB, Remote Desktop and WinRM.
 const ADMINISTRATION_PORTS: [u16; 6] = [22, 135, 445, 3_389, 5_985, 5_986];
 
+/// The time since which a file must have been run, to count as older than an intrusion.
+const KNOWN_FILE_SECS: f64 = 3_600.0;
+
 /// ATT&CK's Process Injection.
 const INJECTION_TECHNIQUE: &str = "T1055";
 
@@ -340,6 +343,13 @@ impl Placer<'_, '_> {
 
         let role = if is_launcher { Role::Launcher } else { Role::Process };
         self.bind_process(process, self.node(Cause { process: Some(id), ..cause }, role));
+        let is_match = self.is_match();
+        let processes = &mut self.table.edit(self.site, cause.activity).processes;
+        processes.note_start(id, cause.process, is_match);
+        if is_scheduled && inherited.is_none() {
+            self.note_known_files(cause, start.command);
+        }
+
         (!is_launcher || self.is_match()).then(|| Trace {
             activity: cause.activity,
             process: Some(id),
@@ -418,7 +428,14 @@ impl Placer<'_, '_> {
             Operation::Start(Start { command, .. }) => {
                 let program = self.record.process.map_or("", |process| process.program);
                 if self.is_match() || is_confirmed {
-                    self.plant_files(cause, command);
+                    self.plant_named_files(cause, command);
+                }
+                if self.is_match()
+                    && let Action::Command { line, .. } = &trace.action
+                {
+                    for host in commands::url_hosts(line) {
+                        self.add_server(cause, &Host::parse(host));
+                    }
                 }
                 if let Some(installed) = commands::installed_command(program, command) {
                     self.plant_command(cause, installed);
@@ -440,6 +457,9 @@ impl Placer<'_, '_> {
                 if ADMINISTRATION_PORTS.contains(port) && !host.is_loopback() =>
             {
                 self.add_target(cause, Target { host: host.to_string(), is_execution: false });
+            }
+            Operation::Connection { host, .. } if is_confirmed && self.is_implant(cause) => {
+                self.add_server(cause, host);
             }
             Operation::Write(path) if programs::is_plantable(path) => {
                 self.plant(cause, self.file_key(path));
@@ -463,6 +483,49 @@ impl Placer<'_, '_> {
         self.table.add_target(self.site, cause.activity, self.time(), target);
     }
 
+    /// Returns whether the acting process is the attacker's own, and no helper that it has started.
+    fn is_implant(&self, cause: Cause) -> bool {
+        let activity = self.table.get(self.site, cause.activity);
+        activity.is_some_and(|own| own.processes.is_match(cause.process))
+            || self.record.process.is_some_and(|own| programs::is_plantable(own.program))
+    }
+
+    fn add_server(&mut self, cause: Cause, host: &Host) {
+        let is_outside = match host {
+            Host::Ip(address) => !host.is_internal() && !address.is_multicast(),
+            Host::Name(name) => name.contains('.'),
+        };
+        if is_outside && !host.is_loopback() {
+            self.add_target(cause, Target { host: host.to_string(), is_execution: false });
+        }
+    }
+
+    fn known_file_key(&self, path: &str) -> Key {
+        self.record.scope.text(KeyKind::KnownFile, programs::path_ending(path))
+    }
+
+    /// Notes the files of a job or service, each with the time at which it first ran.
+    fn note_known_files(&mut self, cause: Cause, command: &str) {
+        for path in commands::plantable_files(command) {
+            let key = self.known_file_key(path);
+            let since = self.find(key).map_or(self.time(), |known| known.since);
+            self.table.bind(self.site, key, Node { since, ..self.node(cause, Role::KnownFile) });
+        }
+    }
+
+    /// Plants the files that a command names, except those that an ordinary job has run before.
+    fn plant_named_files(&mut self, cause: Cause, command: &str) {
+        for path in commands::plantable_files(command) {
+            let has_run = self.find(self.known_file_key(path)).is_some_and(|known| {
+                self.time().since(known.since) > KNOWN_FILE_SECS
+                    && !self.is_confirmed(known.activity)
+            });
+            if !has_run {
+                self.plant(cause, self.file_key(path));
+            }
+        }
+    }
+
     /// Marks something as planted, unless a confirmed activity has done so before.
     fn plant(&mut self, cause: Cause, key: Key) {
         if !self.find(key).is_some_and(|earlier| self.is_confirmed(earlier.activity)) {
@@ -470,14 +533,10 @@ impl Placer<'_, '_> {
         }
     }
 
-    fn plant_files(&mut self, cause: Cause, command: &str) {
+    fn plant_command(&mut self, cause: Cause, command: &str) {
         for path in commands::plantable_files(command) {
             self.plant(cause, self.file_key(path));
         }
-    }
-
-    fn plant_command(&mut self, cause: Cause, command: &str) {
-        self.plant_files(cause, command);
         if let Some(key) = self.arguments_key(command) {
             self.plant(cause, key);
         }

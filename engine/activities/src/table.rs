@@ -6,7 +6,7 @@ use crate::activity::Activity;
 use crate::key::Key;
 use crate::news::News;
 use crate::record::SessionKind;
-use domain::activity::{ActivityId, CONFIRMATION_SECS, Link};
+use domain::activity::{ActivityId, CONFIRMATION_SECS, HOSTILE_SECS, Link};
 use domain::timeline::Match;
 use domain::{MemoryBudget, SiteId, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -22,10 +22,6 @@ const MAX_STEP_BYTES: usize = 48 << 20;
 /// The approximate memory of an activity and of a node, with their shares of the maps.
 const ACTIVITY_BYTES: usize = 2 * size_of::<Activity>();
 const NODE_BYTES: usize = 2 * size_of::<(Key, Node)>();
-
-/// The nodes of one activity. With them, it fits into an entry of a checkpoint.
-pub(crate) const MAX_PROCESS_KEYS: usize = 56;
-pub(crate) const MAX_MARKS: usize = 24;
 
 /// The pause after which a session has ended, and a process ID has probably been reused.
 const MAX_IDLE_SECS: f64 = 12.0 * 3_600.0;
@@ -45,6 +41,8 @@ pub(crate) enum Role {
     Session(SessionKind),
     /// A file, or the command of a service or task.
     Planted,
+    /// A file with which a tree began, such as the script of a nightly job. It is not saved.
+    KnownFile,
 }
 
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -117,7 +115,8 @@ impl Activities {
         let is_idle = time.since(activity.last_seen) > MAX_IDLE_SECS;
 
         let has_expired = match node.role {
-            Role::Process | Role::Planted | Role::Launcher => false,
+            Role::Process | Role::Launcher | Role::KnownFile => false,
+            Role::Planted => time.since(node.since) > HOSTILE_SECS,
             Role::NumberedProcess { .. } => is_idle,
             // Automation never pauses, and its session would last forever.
             Role::Session(_) => {
@@ -130,17 +129,12 @@ impl Activities {
     /// Adds a node to its activity, or marks it as recently used.
     pub(crate) fn bind(&mut self, site: SiteId, key: Key, node: Node) {
         let activity = self.edit(site, node.activity);
-        let (keys, limit) = match node.role {
-            Role::Session(_) | Role::Planted => (&mut activity.marks, MAX_MARKS),
-            _ => (&mut activity.processes, MAX_PROCESS_KEYS),
+        let displaced = match node.role {
+            Role::Session(_) | Role::Planted | Role::KnownFile => activity.mark(key),
+            _ => activity.processes.touch(key, node.process),
         };
-        // The first key is that of the root or the session. It lives longest, and stays first.
-        if keys.front() != Some(&key) {
-            keys.retain(|own| *own != key);
-            keys.push_back(key);
-        }
-        if let Some(oldest) = (keys.len() > limit).then(|| keys.remove(1)).flatten() {
-            self.unbind(site, oldest, node.activity);
+        if let Some(displaced) = displaced {
+            self.unbind(site, displaced, node.activity);
         }
         self.nodes.insert((site, key), node);
     }
@@ -154,8 +148,8 @@ impl Activities {
 
     /// Returns the nodes that still belong to an activity.
     pub(crate) fn nodes_of(&self, site: SiteId, id: ActivityId) -> Vec<(Key, Node)> {
-        let keys = self.get(site, id).into_iter().flat_map(|own| [&own.processes, &own.marks]);
-        let nodes = keys.flatten().filter_map(|key| Some((*key, *self.nodes.get(&(site, *key))?)));
+        let keys = self.get(site, id).into_iter().flat_map(Activity::keys);
+        let nodes = keys.filter_map(|key| Some((key, *self.nodes.get(&(site, key))?)));
         nodes.filter(|(_, node)| node.activity == id).collect()
     }
 
@@ -163,8 +157,8 @@ impl Activities {
         // Editing notes the activity as changed, so that its checkpoint is deleted too.
         self.edit(site, id);
         let activity = self.activities.remove(&(site, id))?;
-        for key in activity.processes.iter().chain(&activity.marks) {
-            self.unbind(site, *key, id);
+        for key in activity.keys() {
+            self.unbind(site, key, id);
         }
         Some(activity)
     }

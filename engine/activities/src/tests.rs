@@ -388,3 +388,36 @@ fn ended_activities_make_room_without_a_loss() {
     assert_eq!(losses(600), 0);
     assert!(losses(1) > 0);
 }
+
+#[test]
+fn implant_stays_in_its_activity_however_many_children_it_has() {
+    let mut site = Site::new();
+    site.run(EXPLORER, "cmd.exe");
+    site.run("cmd.exe", "implant.exe");
+    let theft = site.run_hostile("implant.exe", "m.exe sekurlsa");
+    site.run("implant.exe", "sweep.exe");
+
+    for number in 0..500 {
+        site.run("sweep.exe", &format!("ping.exe 10.0.0.{number}"));
+    }
+
+    assert_eq!(site.run("implant.exe", "whoami.exe").activity, theft.activity);
+}
+
+#[test]
+fn hostile_match_confirms_an_activity_for_two_weeks() {
+    let mut site = Site::new();
+    site.run(EXPLORER, "agent.exe");
+    site.run_hostile("agent.exe", "m.exe sekurlsa");
+
+    let mut is_confirmed_after = |days: i64| {
+        let mut last = None;
+        for _ in 0..4 * days {
+            site.secs += 6 * 3_600;
+            last = Some(site.run("agent.exe", "whoami.exe"));
+        }
+        last.unwrap().is_confirmed
+    };
+    assert!(is_confirmed_after(13));
+    assert!(!is_confirmed_after(2));
+}

@@ -20,6 +20,9 @@ const TACTICS_WINDOW_SECS: f64 = 3_600.0;
 /// The time for which tactics confirm an activity, in seconds. An agent's tree lives for months.
 pub const CONFIRMATION_SECS: f64 = 86_400.0;
 
+/// The time for which a hostile match confirms an activity, and a file counts as planted.
+pub const HOSTILE_SECS: f64 = 14.0 * 86_400.0;
+
 /// The ID of an activity. It derives from the activity's first event, so all nodes agree on it.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
@@ -107,7 +110,8 @@ fn parse_time(seconds: &str) -> Option<Timestamp> {
 }
 
 /// An activity's access to another host: a [term](crate::terms::TermKind::Reach). It is one half of
-/// a link, and the other half is an [`Observation::remote_start`] on that host.
+/// a link, and the other half is an [`Observation::remote_start`] on that host. An outside host is
+/// a server that the activity's tools call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reach {
     pub activity: ActivityId,
