@@ -1,9 +1,10 @@
-# Matches in the archive for indicators that a subscription has added since.
+# Matches in the archive for a subscription's new indicators, and for a backtest with `--raise`.
 title: 'Look-back alert: high severity'
 id: 7d0c52f4-6a1e-4b0b-9c57-2f3b8e41a6d0
 status: test
 description: >
-  A host reached an address or ran a file that a subscribed list has added since.
+  A host reached an address or ran a file that a subscribed list has added since, or a backtest
+  of a High or Critical rule has matched.
 author: Watchfire
 date: 2027-01-04
 tags:
@@ -25,7 +26,8 @@ title: 'Look-back alert: medium severity'
 id: 7d0c52f4-6a1e-4b0b-9c57-2f3b8e41a6d1
 status: test
 description: >
-  A host looked up or tried to reach a destination that a subscribed list has added since.
+  A host looked up or tried to reach a destination that a subscribed list has added since, or a
+  backtest of a Medium rule has matched.
 author: Watchfire
 date: 2027-01-04
 tags:
@@ -45,7 +47,8 @@ title: 'Look-back alert: low severity'
 id: 7d0c52f4-6a1e-4b0b-9c57-2f3b8e41a6d2
 status: test
 description: >
-  An archived event has an indicator that a subscribed list has added with low confidence.
+  An archived event has an indicator that a subscribed list has added with low confidence, or a
+  backtest of a Low rule has matched.
 author: Watchfire
 date: 2027-01-04
 tags:

@@ -22,9 +22,10 @@ const MAX_COUNTED: usize = 100_000;
 /// The most entities or titles that a report lists.
 const MAX_LISTED: usize = 100;
 
-const MAX_EXAMPLES: usize = 3;
+/// The first matching events, which a report lists.
+const MAX_EXAMPLES: usize = 20;
 
-/// The most matches of new indicators that a report has.
+/// The most matches that can become findings.
 const MAX_MATCHES: usize = 1_000;
 
 /// The subject of a backtest.
@@ -57,7 +58,7 @@ pub struct HitCount {
     pub last: String,
 }
 
-/// The events of one entity that have the same hit of a new indicator.
+/// The events of one entity that have the same hit.
 #[derive(Clone, Debug)]
 pub struct PastMatch {
     pub site: Text,
@@ -80,7 +81,7 @@ pub struct BacktestReport {
     pub titles: Vec<HitCount>,
     pub examples: Vec<FoundEvent>,
     pub missing: Vec<Gap>,
-    /// The matches of new indicators. Only the node that has run the backtest has them.
+    /// Only the node that has run the backtest has them.
     #[serde(skip)]
     pub matches: Vec<PastMatch>,
 }
@@ -287,10 +288,6 @@ impl Backtest {
     }
 
     fn note_match(&mut self, site: &Text, event: &Event, hit: &RuleHit) {
-        if self.list.as_ref().is_none_or(|list| list.after.is_none()) {
-            return;
-        }
-
         let entity = event.actor();
         let range = TimeRange::at(event.time);
         let key = (entity.clone(), hit.title.clone());

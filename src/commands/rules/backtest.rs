@@ -1,4 +1,4 @@
-//! `watchfire rules backtest`: counts a rule's hits in a cluster's archive.
+//! `watchfire rules backtest`: lists a rule's hits in a cluster's archive.
 
 use super::source::rule_files;
 use crate::backend::BackendArgs;
@@ -26,6 +26,9 @@ pub struct Arguments {
     /// A file of Sigma rules, or the ID or title of one of the cluster's rules
     #[arg(value_name = "RULE")]
     rule: String,
+    /// Raise a finding for each host or account that matches
+    #[arg(long)]
+    raise: bool,
     #[command(flatten)]
     range: RangeArgs,
     #[command(flatten)]
@@ -34,7 +37,7 @@ pub struct Arguments {
     incomplete: IncompleteArgs,
 }
 
-pub fn run(Arguments { rule, range, cluster, incomplete }: &Arguments) -> Result<ExitCode> {
+pub fn run(Arguments { rule, raise, range, cluster, incomplete }: &Arguments) -> Result<ExitCode> {
     let path = Path::new(rule);
     let (subject, is_loaded) = if path.exists() || paths::is_yaml(path) {
         from_files(path)?
@@ -50,8 +53,14 @@ pub fn run(Arguments { rule, range, cluster, incomplete }: &Arguments) -> Result
         until: range.until.clone(),
         timeout_secs: Some(range.timeout),
     };
-    let report =
-        crate::block_on(async { Ok(with_spinner(cluster.open()?.backtest(&request)).await?) })?;
+    let report = crate::block_on(async {
+        let client = cluster.open()?;
+        Ok(if *raise {
+            with_spinner(client.raise_matches(&request)).await?
+        } else {
+            with_spinner(client.backtest(&request)).await?
+        })
+    })?;
     output::print_backtest(cluster.output, &report)?;
     let has_gap = report.missing.iter().any(|gap| gap.is_wanted(range.since.is_some()));
     Ok(incomplete.exit_code(is_loaded && !has_gap))

@@ -191,6 +191,7 @@ fn format_table(table: &Table) -> String {
 /// Returns a backtest's hits as text, and prints its gaps.
 pub fn format_backtest(report: &BacktestReport) -> String {
     const SHOWN: usize = 20;
+    const MAX_RECORD_CHARS: usize = 300;
     print_gaps(&report.missing);
 
     let entities = plural(report.entity_count, "entity", "entities");
@@ -198,6 +199,14 @@ pub fn format_backtest(report: &BacktestReport) -> String {
     text += &hit_table("day", &report.days);
     text += &hit_table("entity", &report.entities[..report.entities.len().min(SHOWN)]);
     text += &hit_table("matched", &report.titles[..report.titles.len().min(SHOWN)]);
+
+    if !report.examples.is_empty() {
+        text += "\nfirst matches\n";
+    }
+    for event in &report.examples {
+        let record = formatting::truncate(&event.raw, MAX_RECORD_CHARS);
+        text += &format!("{}  {}\n", event.time, formatting::visible(&record));
+    }
     text
 }
 

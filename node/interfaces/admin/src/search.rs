@@ -14,6 +14,12 @@ impl ClusterClient {
 
     pub async fn backtest(&self, request: &BacktestRequest) -> Result<BacktestReport, Error> {
         let node = self.node(None).await?;
-        Ok(client::backtest(&self.transport, &node.address, request).await?)
+        Ok(client::backtest(&self.transport, &node.address, request, false).await?)
+    }
+
+    /// Runs a backtest whose matches become findings.
+    pub async fn raise_matches(&self, request: &BacktestRequest) -> Result<BacktestReport, Error> {
+        let node = self.node(None).await?;
+        Ok(client::backtest(&self.transport, &node.address, request, true).await?)
     }
 }

@@ -71,11 +71,14 @@ struct RuleBacktestRequest {
     until: Option<String>,
     /// An unsaved version of the rule to try instead. Requires `playbooks:write`.
     yaml: Option<String>,
+    /// Whether the matches become findings, for up to 1,000 entities. Requires `threats:write`.
+    #[serde(default)]
+    raise: bool,
 }
 
 /// Try a rule on the archived events
 ///
-/// The hits create no findings.
+/// The hits create no findings, unless `raise` is set.
 #[utoipa::path(
     post,
     path = "/api/v1/rules/{id}/backtests",
@@ -89,14 +92,25 @@ async fn backtest_rule(
     api: SharedState,
     Extension(caller): Extension<AuthenticatedCaller>,
     Path(id): Path<String>,
-    Json(Object(RuleBacktestRequest { since, until, yaml })): Json<Object<RuleBacktestRequest>>,
+    Json(Object(RuleBacktestRequest { since, until, yaml, raise })): Json<
+        Object<RuleBacktestRequest>,
+    >,
 ) -> Result<Json<BacktestReport>, Problem> {
     if yaml.is_some() {
         require_permission(&caller, Permission::Write(Resource::Playbooks))?;
+    }
+    if raise {
+        require_permission(&caller, Permission::Write(Resource::Threats))?;
     }
     TimeRange::parse(since.as_deref(), until.as_deref(), api.wall()).map_err(Problem::invalid)?;
 
     let subject = api.rule_catalog().await?.subject(&id, yaml.as_deref())?;
     let request = BacktestRequest { subject, since, until, timeout_secs: None };
-    Ok(Json(api.cluster()?.backtest(&request).await?))
+    let cluster = api.cluster()?;
+    let report = if raise {
+        cluster.raise_matches(&request).await
+    } else {
+        cluster.backtest(&request).await
+    };
+    Ok(Json(report?))
 }

@@ -91,10 +91,10 @@ async fn test(
     let draft = form.get("yaml").filter(|yaml| revision(yaml) != *stored);
     let draft = draft.filter(|_| request.can_write(Resource::Playbooks)).map(str::to_owned);
 
-    if form.get("act") == Some("backtest") {
+    if let Some(act @ ("backtest" | "raise")) = form.get("act") {
         let path = format!("/api/v1/rules/{}/backtests", url_encode(name));
-        let body =
-            json!({ "yaml": draft, "since": form.get("since").filter(|since| !since.is_empty()) });
+        let since = form.get("since").filter(|since| !since.is_empty());
+        let body = json!({ "yaml": draft, "since": since, "raise": act == "raise" });
         let report = events::post(routes, headers, &path, body).await.map_err(Problem::invalid)?;
         return Ok(Trial::Backtest(report));
     }

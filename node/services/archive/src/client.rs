@@ -51,12 +51,15 @@ pub(crate) async fn scan(
     }
 }
 
+/// `raises` says whether the matches become findings.
 pub async fn backtest(
     transport: &Transport,
     address: &str,
     request: &BacktestRequest,
+    raises: bool,
 ) -> Result<BacktestReport, Error> {
-    match run(transport, address, Job::Backtest(request.clone())).await? {
+    let job = if raises { Job::Raise } else { Job::Backtest };
+    match run(transport, address, job(request.clone())).await? {
         ArchiveResponse::Backtest(report) => Ok(*report),
         _ => Err(Error::unexpected(&"to a backtest")),
     }

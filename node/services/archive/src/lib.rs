@@ -50,14 +50,16 @@ use actors::losses::Losses;
 use actors::mailbox::{CreditedRef, Inbox};
 use actors::service::Service;
 use catalog::Catalog;
+use cluster::BoxFuture;
 use cluster::topology::ClusterView;
 use cluster::transport::Transport;
 use domain::time::Clock;
 use observability::{Backlog, Metrics, Reporter, counter, gauge};
 use rules::RuleSet;
+use search::PastMatch;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::Duration;
 use tokio::sync::Semaphore;
 
@@ -110,6 +112,16 @@ pub struct ArchiveDeps {
     pub clock: Arc<dyn Clock>,
 }
 
+/// Turns the matches of a backtest into findings.
+pub trait MatchSink: Send + Sync {
+    /// `origin` names what has found them.
+    fn raise<'a>(
+        &'a self,
+        origin: &'a str,
+        matches: &'a [PastMatch],
+    ) -> BoxFuture<'a, Result<(), String>>;
+}
+
 /// A node's archive.
 pub struct Archive {
     deps: ArchiveDeps,
@@ -131,6 +143,7 @@ pub struct Archive {
     opened_segments: AtomicU64,
     jobs: service::Jobs,
     searches: Mutex<quota::SearchCounter>,
+    match_sink: OnceLock<Weak<dyn MatchSink>>,
 }
 
 impl Archive {
@@ -156,8 +169,14 @@ impl Archive {
             opened_segments: AtomicU64::new(0),
             jobs: service::Jobs::default(),
             searches: Mutex::default(),
+            match_sink: OnceLock::new(),
             deps,
         })
+    }
+
+    /// Lets backtests raise findings.
+    pub fn set_match_sink(&self, sink: Weak<dyn MatchSink>) {
+        let _ = self.match_sink.set(sink);
     }
 
     /// Records durably that this node has received records before it had an archive. Blocks.

@@ -74,6 +74,8 @@ pub enum Job {
     },
     /// A scan whose result is an [`ArchiveResponse::Document`] from [`encode_scanned`].
     Scan(Box<Scan>, GoalExtension),
+    /// A backtest whose matches become findings.
+    Raise(BacktestRequest),
 }
 
 /// One node's part of a search.

@@ -10,13 +10,13 @@ use crate::message::{ArchiveRequest, ArchiveResponse, Job, encode_scanned};
 use crate::writer::OnTimeout;
 use cluster::BoxFuture;
 use cluster::rpc::{self, Error};
-use cluster::transport::{Caller, Permission};
+use cluster::transport::{Caller, Permission, Resource};
 use domain::lock;
 use platform::task::JoinHandle;
 use platform::task::spawn_blocking;
 use search::{BacktestSubject, SearchRequest, TimeRange};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -157,6 +157,13 @@ impl Archive {
                 Job::Backtest(request) => {
                     ArchiveResponse::Backtest(self.backtest(request).await?.into())
                 }
+                Job::Raise(request) => {
+                    let sink = self.match_sink.get().and_then(Weak::upgrade);
+                    let sink = sink.ok_or("the node is starting or stopping")?;
+                    let report = self.backtest(request).await?;
+                    sink.raise("backtest", &report.matches).await?;
+                    ArchiveResponse::Backtest(report.into())
+                }
                 Job::Copy { id, holder } => {
                     self.fetch_copy(id, &holder).await?;
                     ArchiveResponse::Accepted
@@ -253,7 +260,7 @@ fn job_audit_entry(job: &Job) -> Option<String> {
             let period = describe_period(request.since.as_deref(), request.until.as_deref());
             Some(format!("Search {}{period}", request.query))
         }
-        Job::Backtest(request) => {
+        Job::Backtest(request) | Job::Raise(request) => {
             let subject = match &request.subject {
                 BacktestSubject::Rules { ids, .. } => format!("rule {}", ids.join(", ")),
                 BacktestSubject::Indicators(list) | BacktestSubject::NewIndicators { list, .. } => {
@@ -261,7 +268,8 @@ fn job_audit_entry(job: &Job) -> Option<String> {
                 }
             };
             let period = describe_period(request.since.as_deref(), request.until.as_deref());
-            Some(format!("Backtest {subject}{period}"))
+            let effect = if matches!(job, Job::Raise(_)) { ", and raise findings" } else { "" };
+            Some(format!("Backtest {subject}{period}{effect}"))
         }
         Job::Scan(..) | Job::Copy { .. } => None,
         Job::Retired1(never) | Job::Retired2(never) => match *never {},
@@ -283,6 +291,7 @@ impl rpc::Service for Archive {
     fn permission(request: &ArchiveRequest) -> Permission {
         match request {
             ArchiveRequest::RecordsWithoutCopy => Permission::Read,
+            ArchiveRequest::Start(_, Job::Raise(_)) => Permission::Write(Resource::Threats),
             _ => Permission::Search,
         }
     }
@@ -307,7 +316,7 @@ impl rpc::Service for Archive {
         // Operators may send the requests that are audited, and those that need an ID from one.
         let is_audited = matches!(
             request,
-            ArchiveRequest::Start(_, Job::Search { .. } | Job::Backtest(_))
+            ArchiveRequest::Start(_, Job::Search { .. } | Job::Backtest(_) | Job::Raise(_))
                 | ArchiveRequest::Poll(_)
                 | ArchiveRequest::Export { .. }
                 // Only an export reveals a segment's ID, which is partly random.
@@ -320,6 +329,9 @@ impl rpc::Service for Archive {
         Box::pin(async move {
             if !is_allowed {
                 return Err(Error::rejected("only nodes may list, scan or write segments"));
+            }
+            if matches!(request, ArchiveRequest::Start(_, Job::Raise(_))) {
+                caller.authorize(Permission::Search).map_err(Error::rejected)?;
             }
             self.serve(request).await.map_err(Error::Rejected)
         })

@@ -72,7 +72,9 @@ fn committed(log: &ControlLogReader) -> Vec<(String, String)> {
 
 impl Subscriptions {
     pub fn new(deps: SubscriptionsDeps) -> Arc<Self> {
-        Arc::new(Self { deps, warnings: Mutex::default() })
+        let this = Arc::new(Self { deps, warnings: Mutex::default() });
+        this.deps.archive.set_match_sink(Arc::<Self>::downgrade(&this));
+        this
     }
 
     pub fn service(self: &Arc<Self>) -> Service {

@@ -243,7 +243,15 @@ fn test_panel(rule: &Rule, submitted: Option<&Submission<'_>>) -> Html {
                     span { "Archived events since, such as 7d; empty for all" }
                     input #rule-since name="since" value=(field("since").unwrap_or_default());
                 }
-                div.acts { button.btn name="act" value="backtest" { "Backtest" } }
+                div.acts {
+                    button.btn name="act" value="backtest" { "Backtest" }
+                    @if matches!(trial, Some(Trial::Backtest(report)) if report.hits > 0) {
+                        button.btn name="act" value="raise" { "Raise findings" }
+                    }
+                }
+                @if matches!(trial, Some(Trial::Backtest(_))) && field("act") == Some("raise") {
+                    p.note role="status" { "The matches are now in the queue of incidents." }
+                }
                 @if let Some(Trial::Backtest(report)) = trial {
                     (crate::widgets::events::backtest(report))
                 }

@@ -1,11 +1,14 @@
-//! Searches the archive for new indicators, and reports each match as a record of its own.
+//! Searches the archive for new indicators, and reports each match of that or of another backtest
+//! as a record of its own.
 //!
 //! The built-in parser `watchfire-look-back` and its rules turn those records into findings, which
 //! join incidents and reach the channels like any other.
 
-use super::SubscriptionsDeps;
+use super::{Subscriptions, SubscriptionsDeps};
 use crate::config::SubscriptionConfig;
 use crate::progress::LookBackProgress;
+use archive::MatchSink;
+use cluster::BoxFuture;
 use datapath::protocol::message::Durability;
 use domain::Timestamp;
 use domain::entity::Entity;
@@ -77,28 +80,7 @@ impl LookBackProgress {
         report: &BacktestReport,
         days: u32,
     ) -> Result<(), String> {
-        let mut by_site = BTreeMap::<&str, String>::new();
-        for found in &report.matches {
-            *by_site.entry(&found.site).or_default() +=
-                &format!("{}\n", record(found, &config.name));
-        }
-        for (site, records) in by_site {
-            let request = PushRequest {
-                source: &config.author(),
-                site: Some(site),
-                records: records.as_bytes(),
-                timezone: &Timezone::default(),
-                is_live: false,
-                is_trusted: true,
-                can_retry: true,
-                durability: Durability::Region,
-                wants_scores: false,
-            };
-            deps.gateway
-                .submit(request, &mut |_, _| {})
-                .await
-                .map_err(|error| error.to_string())?;
-        }
+        submit(deps, &config.author(), &config.name, &report.matches).await?;
 
         let mut summary = format!(
             "{} in the {days} days before {}",
@@ -112,6 +94,44 @@ impl LookBackProgress {
         self.summary = Some(summary);
         report.missing.first().map_or(Ok(()), |gap| Err(gap.to_string()))
     }
+}
+
+impl MatchSink for Subscriptions {
+    fn raise<'a>(
+        &'a self,
+        origin: &'a str,
+        matches: &'a [PastMatch],
+    ) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(submit(&self.deps, origin, origin, matches))
+    }
+}
+
+/// Sends the record of each match to its site, as if it came from the log `source`.
+async fn submit(
+    deps: &SubscriptionsDeps,
+    source: &str,
+    list: &str,
+    matches: &[PastMatch],
+) -> Result<(), String> {
+    let mut by_site = BTreeMap::<&str, String>::new();
+    for found in matches {
+        *by_site.entry(&found.site).or_default() += &format!("{}\n", record(found, list));
+    }
+    for (site, records) in by_site {
+        let request = PushRequest {
+            source,
+            site: Some(site),
+            records: records.as_bytes(),
+            timezone: &Timezone::default(),
+            is_live: false,
+            is_trusted: true,
+            can_retry: true,
+            durability: Durability::Region,
+            wants_scores: false,
+        };
+        deps.gateway.submit(request, &mut |_, _| {}).await.map_err(|error| error.to_string())?;
+    }
+    Ok(())
 }
 
 fn record(found: &PastMatch, list: &str) -> Value {
