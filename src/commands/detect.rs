@@ -191,10 +191,7 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let outputs = Arc::new(Outputs::new(&arguments)?);
     let Prepared { mut request, only_shipped, is_fully_loaded } = prepare(&arguments, &outputs)?;
     outputs.attach_to(&mut request);
-    let has_pictures = arguments.report.is_some();
-    let outlines =
-        if has_pictures { Outlines::of_all_findings() } else { Outlines::of_activities() };
-    let outlines = Arc::new(outlines);
+    let outlines = Arc::new(Outlines::default());
     request.observers.push(outlines.clone());
 
     let total: Option<u64> = request.inputs.iter().map(|input| input.size).sum();

@@ -1,6 +1,7 @@
 //! `watchfire incidents`: triages, comments on, merges and splits the incidents of a cluster or of
 //! `detect`.
 
+mod case_report;
 mod timeline;
 
 use super::findings::{PAGE_SIZE, StatusArg, check_assignee, print_warning};
@@ -21,7 +22,7 @@ use incidents::{
 use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::status_name;
 use report::terminal::with_timeline;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::process::ExitCode;
 
 /// The number of finding IDs that `show` prints as text.
@@ -39,7 +40,7 @@ Examples:
   watchfire incidents set inc-3fa92b01c770 --status closed --reason true-positive
   watchfire incidents list --state                  list the incidents of `watchfire detect`
 
-Exit codes: 0 done, 1 failed or no node is reachable, 5 `show` or `timeline` lacks events.";
+Exit codes: 0 done, 1 failed or no node is reachable, 5 the output lacks events.";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
@@ -55,6 +56,8 @@ pub enum IncidentsCommand {
     },
     /// Print every rule match and model alert of an incident, for Timesketch or Timeline Explorer
     Timeline(timeline::TimelineArgs),
+    /// Write an incident's answers, story, comments, responses and evidence hashes to an HTML file
+    Report(case_report::ReportArgs),
     /// Acknowledge, assign, close or reopen an incident
     Set(SetArgs),
     /// Add, edit or erase a comment
@@ -215,6 +218,7 @@ pub async fn run(command: &IncidentsCommand) -> Result<ExitCode> {
             return show(incident, *incomplete).await;
         }
         IncidentsCommand::Timeline(args) => return timeline::run(args).await,
+        IncidentsCommand::Report(args) => return case_report::run(args).await,
         IncidentsCommand::List(args) => list(args).await?,
         IncidentsCommand::Set(args) => set(args).await?,
         IncidentsCommand::Comment(args) => comment(args).await?,
@@ -464,6 +468,11 @@ async fn show(args: &IncidentArgs, incomplete: IncompleteArgs) -> Result<ExitCod
     if args.common.output == Output::Json {
         let mut value = incident_record_json(&incident);
         value["history"] = incident_history_json(&history);
+        if let (Some(members), Value::Object(story)) =
+            (value.as_object_mut(), json!(source.story(&incident).await?))
+        {
+            members.extend(story);
+        }
         print_json(&value)?;
         return Ok(ExitCode::SUCCESS);
     }

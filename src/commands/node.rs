@@ -146,7 +146,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
         ready = ready => ready,
         ended = async {
             let ended = until_stopped(&config, &running.member, sighup, while_stdin).await;
-            if let Err(error) = running.drain_listeners().await {
+            if let Err(error) = running.finish_analysis().await {
                 eprintln!("warning: {error}");
             }
             if arguments.drain {

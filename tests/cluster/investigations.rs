@@ -48,7 +48,7 @@ fn incident_exports_the_timeline_of_detect_until_a_name_is_erased() {
     assert_eq!(rows(&exported), expected);
     assert_eq!(ann.get(&path).body.matches(",Rule match,").count(), expected.len());
     assert_eq!(cluster.sign_in(2, "vic", "viewer").get(&path).status, 403);
-    page.assert_shows("picture", &["data-lane=\"web1\"", "/entity?account=kimberly", "movement"]);
+    page.assert_shows("story", &["web1, as kimberly", "logon success as kimberly", "Export CSV"]);
     cluster.settle();
     assert!(cluster.get(0, "/api/v1/audit").to_string().contains(&path));
 

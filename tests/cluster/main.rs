@@ -47,6 +47,7 @@ mod incomplete_logs;
 mod ingest;
 mod intrusions;
 mod investigations;
+mod investigator;
 mod learning;
 mod limits;
 mod locked_users;

@@ -98,7 +98,9 @@ fn write_attack(dir: &Path) {
 /// Checks a story, whose lines may be wrapped.
 #[track_caller]
 fn assert_tells_the_attack(story: &str) {
-    let text = story.split_whitespace().collect::<Vec<_>>().join(" ");
+    // The answers above the story repeat some of its steps.
+    let steps = &story[story.find("ws14, as clerk").unwrap_or_default()..];
+    let text = steps.split_whitespace().collect::<Vec<_>>().join(" ");
     for part in [
         "ws14, as clerk",
         "iwr http://updates.example.net/m",
@@ -110,7 +112,7 @@ fn assert_tells_the_attack(story: &str) {
     ] {
         assert_eq!(text.matches(part).count(), 1, "{part} in {story}");
     }
-    assert!(!text.contains("minutes.txt"), "{story}");
+    assert!(!story.contains("minutes.txt"), "{story}");
 }
 
 #[track_caller]

@@ -25,13 +25,13 @@ const LAYERS: &[&[&str]] = &[
     &["data-quality"],
     &["learning", "entities", "pretrained", "host"],
     &["search"],
-    &["store"],
+    &["store", "investigator"],
     &["actors", "cluster"],
     &["observability", "pipeline", "incident-service"],
     &["archive", "experiment-runner", "encryption", "audit-log", "report"],
     // A test of the data path compares its findings with those of a standalone run.
     &["standalone"],
-    &["datapath", "notify", "response-service", "model-service"],
+    &["datapath", "notify", "response-service", "model-service", "investigation-service"],
     &["ingest", "rulebook", "privacy", "capacity"],
     &["node-config", "tenancy", "collectors", "packs"],
     &["uplink", "node-health", "subscriptions"],
@@ -57,8 +57,9 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
 ];
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 25] = [
+const ENGINE: [&str; 26] = [
     "activities",
+    "investigator",
     "pretrained",
     "built-in",
     "models",

@@ -1,6 +1,6 @@
 //! Tests the timeline of `detect`, the export of its incidents, and the picture in its report.
 
-use crate::support::command::{output, run, run_line, text};
+use crate::support::command::{output, run, run_line, run_ok, text, watchfire};
 use crate::support::scenarios::logons::{OUTSIDE, break_in};
 use crate::support::session::between;
 use serde_json::{Value, json};
@@ -190,13 +190,16 @@ fn windows_connections_have_their_host_and_direction() {
 }
 
 #[test]
-fn report_opens_with_the_lanes_of_a_break_in() {
+fn break_in_in_a_pipe_is_drawn_as_lanes_and_not_investigated() {
     let temp = tempfile::tempdir().unwrap();
     fs::write(temp.path().join("auth.log"), break_in(0, "kim", OUTSIDE)).unwrap();
 
-    run_line(temp.path(), "detect auth.log --no-state --report report.html");
+    let mut detect = watchfire(temp.path());
+    detect.args(["detect", "-", "--no-state", "--report", "report.html"]);
+    run_ok(detect.stdin(fs::File::open(temp.path().join("auth.log")).unwrap()));
 
     let page = fs::read_to_string(temp.path().join("report.html")).unwrap();
+    assert!(page.contains("a pipe cannot be read again"));
     let opening = between(&page, "<article", "Recommended actions");
     for lane in [OUTSIDE, "web1", "kim"] {
         assert!(opening.contains(&format!("data-lane=\"{lane}\"")), "{opening}");

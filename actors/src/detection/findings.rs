@@ -583,7 +583,7 @@ impl Actor for FindingsActor {
         processor.restore(self.resumed.clone());
         processor.selects_training_rows = self.learner.is_some();
         processor.reports_generic_anomalies = self.reports_generic_anomalies;
-        processor.wanted_matches.observed = self.observer.wanted_matches();
+        processor.wanted_matches.observed = self.observer.wants_matches();
         processor.wanted_matches.stored = self.recorder.stores_matches();
 
         Ok(FindingsState {

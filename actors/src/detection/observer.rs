@@ -2,7 +2,6 @@
 //!
 //! The *digest* lists unusual events of devices that the models were not trained on.
 
-use detection::processor::MatchSelection;
 use detection::tally::NewDeviceDigest;
 use domain::Verdict;
 use domain::timeline::Match;
@@ -26,9 +25,9 @@ pub trait VerdictObserver: Send + Sync {
     /// pipeline is about to store its results.
     fn on_digest(&self, _digest: &mut NewDeviceDigest) {}
 
-    /// Returns the matches that the observer needs in [`Self::on_matches`].
-    fn wanted_matches(&self) -> MatchSelection {
-        MatchSelection::None
+    /// Returns whether the observer needs [`Self::on_matches`].
+    fn wants_matches(&self) -> bool {
+        false
     }
 
     /// Observes the matches of a batch that any observer wants, after the exceptions were applied.
@@ -63,8 +62,8 @@ impl VerdictObserver for Vec<Arc<dyn VerdictObserver>> {
         }
     }
 
-    fn wanted_matches(&self) -> MatchSelection {
-        self.iter().map(|observer| observer.wanted_matches()).max().unwrap_or_default()
+    fn wants_matches(&self) -> bool {
+        self.iter().any(|observer| observer.wants_matches())
     }
 
     fn on_matches(&self, matches: &[Match]) {

@@ -438,12 +438,16 @@ fn update_finding(finding: &mut Finding, event: &Event, verdict: &Verdict) {
 /// The built-in rule with which failures report a successful logon that was delivered before them.
 const LATE_BREAK_IN_RULE: &str = "6d0b1f0e-52c7-4b8e-9d51-3f6a0c7be214";
 
+/// Returns whether the verdict of a failed logon stands for a successful one.
+pub(crate) fn reports_earlier_logon(verdict: &Verdict) -> bool {
+    verdict.rules.iter().any(|hit| hit.id == LATE_BREAK_IN_RULE)
+}
+
 /// Returns the account of a successful logon that a rule attributes to brute force.
 fn guessed_account<'e>(event: &'e Event, verdict: &Verdict) -> Option<&'e str> {
     let is_success = match &event.body {
         Body::Authentication(auth) => {
-            auth.outcome == AuthOutcome::Success
-                || verdict.rules.iter().any(|hit| hit.id == LATE_BREAK_IN_RULE)
+            auth.outcome == AuthOutcome::Success || reports_earlier_logon(verdict)
         }
         _ => DomainLogon::of(event).is_some_and(|logon| logon.is_success),
     };

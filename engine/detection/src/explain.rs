@@ -1,6 +1,7 @@
 //! Verdict explanations: the features that raised the voters' scores, their benign baselines, and
 //! the inputs needed to re-score the event.
 
+use crate::aggregation::reports_earlier_logon;
 use crate::ensemble::{detectors_for, inputs_hash};
 use crate::summary::summarize;
 use domain::verdict::Ballot;
@@ -66,13 +67,18 @@ pub fn example(
     rows::fill(event, raw.len(), &features.windows[position], &mut labelled_row);
     let labels = labelled_row.labels.unwrap_or_default();
 
+    let mut summary = truncate(&summarize(event)).to_owned();
+    if reports_earlier_logon(verdict) {
+        summary += " (followed by a logon success that was delivered first)";
+    }
+
     Example {
         time: event.time,
         source: source.into(),
         position: event.position,
         raw: String::from_utf8_lossy(shown).into_owned(),
         class,
-        summary: truncate(&summarize(event)).to_owned(),
+        summary,
         verdict: verdict.clone(),
         contributions: match (row, models) {
             (Some((block, row)), Some(models)) => {

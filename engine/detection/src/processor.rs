@@ -16,7 +16,7 @@ mod timeline;
 pub use alerts::ModelAlert;
 pub use causes::PlacedStart;
 pub use divisions::DivisionNetworks;
-pub use timeline::{MatchSelection, WantedMatches};
+pub use timeline::WantedMatches;
 
 use crate::aggregation::{AggregateOutcome, AggregationLosses, FindingAggregator, classify};
 use crate::ensemble::{REPEAT_LIMIT, finalize_verdict, min_rule_severity, thresholds};

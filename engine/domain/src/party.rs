@@ -20,6 +20,8 @@ pub enum Role {
     Suspect,
     /// A host or account that was attacked without a sign of success.
     Target,
+    /// An account or credential that the attacker has created.
+    Added,
 }
 
 impl Role {
@@ -36,6 +38,7 @@ impl Role {
             Self::Compromised => "Compromised",
             Self::Suspect => "Suspect",
             Self::Target => "Target",
+            Self::Added => "Added",
         }
     }
 
@@ -52,6 +55,8 @@ impl Role {
             other
         } else if self.is_breached() {
             self
+        } else if self == Self::Added || other == Self::Added {
+            Self::Added
         } else {
             self.min(other)
         }
@@ -73,6 +78,8 @@ pub enum PartyKind {
     Account,
     /// An access key of a cloud account.
     Key,
+    /// Any other means to log on: a password, an SSH key, a token or a second factor.
+    Credential,
 }
 
 impl PartyKind {
@@ -82,7 +89,7 @@ impl PartyKind {
     }
 }
 
-/// A host, address, account or key in an incident, with its role.
+/// A host, address, account or credential in an incident, with its role.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Party {
     pub role: Role,

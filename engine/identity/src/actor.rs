@@ -7,6 +7,9 @@ use domain::{Body, Event, Text};
 /// The start of the SIDs that domains and machines issue, as opposed to those of system services.
 const ACCOUNT_SID_PREFIX: &str = "S-1-5-21-";
 
+/// The SID that a process start has in place of its user's.
+const NULL_SID: &str = "S-1-0-0";
+
 /// The start of the names of the roles that IAM Identity Center manages.
 const FEDERATED_ROLE_PREFIX: &str = "AWSReservedSSO_";
 
@@ -39,7 +42,9 @@ impl<'a> Actor<'a> {
             // Anyone can fail to log on under any name.
             (_, Some(AuthOutcome::Failure)) => None,
             ("windows", Some(AuthOutcome::Success)) => windows_actor(event, "Target"),
-            ("windows", _) => windows_actor(event, "Subject"),
+            // A service starts the processes of a remote logon for its user.
+            ("windows", _) => windows_actor(event, "Subject")
+                .or_else(|| event.process().and_then(|_| windows_actor(event, "Target"))),
             ("aws", _) => aws_caller(event).map(Self::new),
             _ => None,
         }
@@ -71,7 +76,7 @@ fn windows_actor<'a>(event: &'a Event, role: &str) -> Option<Actor<'a>> {
     };
 
     // Services act as `NT AUTHORITY\SYSTEM` or as their machine, which must stay in its domain.
-    let sid = part("UserSid").filter(|sid| sid.starts_with("S-1-"));
+    let sid = part("UserSid").filter(|sid| sid.starts_with("S-1-") && *sid != NULL_SID);
     let is_service = domain.contains(' ')
         || name.ends_with('$')
         || sid.is_some_and(|sid| !sid.starts_with(ACCOUNT_SID_PREFIX));

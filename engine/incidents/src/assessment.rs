@@ -4,6 +4,7 @@
 
 use crate::Records;
 use crate::grouping::{Benign, Escalations};
+use crate::investigation::Investigation;
 use crate::risk::relevance::Estimates;
 use crate::risk::{RiskIndex, TriagedFinding};
 use crate::settings::Settings;
@@ -28,12 +29,16 @@ impl Assessment {
         context: &[&Finding],
         filings: &Filings,
         triage: &Triage,
+        investigations: &[&Investigation],
         settings: Settings<'_>,
     ) -> Self {
         let (mut relevance, benign) = estimate_relevance(all, filings, triage);
         // Closed findings are included: the attack still happened, and can escalate others.
         let mut escalations = Escalations::new(context, filings, settings.chains, &benign);
         escalations.background_severity = settings.background_severity;
+        let mut credible = context.to_vec();
+        credible.retain(|finding| !benign.false_positives.contains(&finding.id));
+        escalations.follow_visits(&credible, filings, investigations);
 
         // A finding that takes part in an escalation is not noise after all. `unfold` returns it to
         // the analysts' queue with a neutral estimate.

@@ -8,16 +8,17 @@
 //! in common.
 
 use crate::filing::{Filer, Findings, key};
-use crate::grouping::{self, FindingGroup, MAX_REASONS, Precedence, parties};
+use crate::grouping::{self, FindingGroup, MAX_REASONS, Precedence};
 use crate::journal::{Journal, Log};
+use crate::party_lists;
 use crate::record::{Change, ClosingReason, Entry, Record};
 use crate::risk::peak_score;
 use crate::settings::Settings;
 use crate::triage::{self, Triage, assignee, label, status};
 use crate::view::rank;
 use crate::{
-    Annotations, Assessment, Details, IncidentId, IncidentList, IncidentRecord, RecordKey, Records,
-    Snapshot,
+    Annotations, Assessment, Details, IncidentId, IncidentList, IncidentRecord, Investigated,
+    RecordKey, Records, Snapshot,
 };
 use coordination::clock::Stamp;
 use coordination::findings::{ReplicatedFinding, TriageStatus};
@@ -99,7 +100,9 @@ impl Derivation {
             converted.iter().map(|finding| (finding.id, finding)).collect();
         let listed: Vec<&Finding> = findings.values().copied().collect();
 
-        let assessment = Assessment::new(&listed, &listed, filings, &triage, settings);
+        let investigations: Vec<_> = records.investigations().collect();
+        let assessment =
+            Assessment::new(&listed, &listed, filings, &triage, &investigations, settings);
         let open = listed.iter().copied().filter(|finding| triage::is_open(&triage, finding.id));
         let partition = Partition::new(open, filings, &assessment);
 
@@ -320,7 +323,12 @@ impl Derivation {
         let empty = Log::default();
         let log = self.journal.logs.get(&id).unwrap_or(&empty);
         let keys: BTreeSet<IncidentId> = log.keys().chain(groups.iter().filter_map(key)).collect();
-        let summary = Incident { id: id.into(), ..combine(groups)? };
+        let mut summary = Incident { id: id.into(), ..combine(groups)? };
+        let investigation = (log.investigation.clone())
+            .map(|latest| Investigated { result: latest.val, stamp: latest.marker });
+        if let Some(Investigated { result, .. }) = &investigation {
+            result.add_parties_to(&mut summary);
+        }
 
         let states = || summary.findings.iter().map(|finding| self.triage.get(finding));
         // The findings are all open or all closed, and one in progress speaks for the others.
@@ -372,6 +380,7 @@ impl Derivation {
             closed_findings,
             annotations: Annotations { tags: log.tags(), detected_severity: None, chains },
             details: Details::default(),
+            investigation,
         })
     }
 
@@ -418,7 +427,7 @@ pub fn combine(mut groups: Vec<Incident>) -> Option<Incident> {
         combined.techniques.extend(group.techniques);
         combined.findings.extend(group.findings);
         combined.escalations.extend(group.escalations);
-        parties::merge(&mut combined.parties, group.parties);
+        party_lists::merge(&mut combined.parties, group.parties);
     }
 
     combined.escalations.truncate(MAX_REASONS);

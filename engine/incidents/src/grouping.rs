@@ -17,7 +17,9 @@
 //!    began with; see [`Escalations`].
 //! 9. The hosts and accounts that one confirmed activity spans, or that linked ones do, are one
 //!    incident.
-//! 10. A week without findings ends an incident.
+//! 10. A finding joins the incident whose intruder was logged on at the time, and an infected host
+//!     that of the host that infected it.
+//! 11. A week without findings ends an incident.
 //!
 //! The number of incidents is not limited: unrelated hosts are never merged to shorten a list.
 //!
@@ -40,6 +42,7 @@ pub(crate) mod parties;
 mod recommendations;
 pub(crate) mod subjects;
 mod text;
+mod visits;
 mod weak_signals;
 
 pub use background::{BackgroundSeverity, UnknownBackgroundSeverity, is_attempt};
@@ -390,7 +393,6 @@ fn build_incident(
     // The background keeps the names that its logs use, and so depends on no other finding.
     let is_background = matches!(group.key, IncidentKey::Background { .. });
     let names = if is_background { &Names::default() } else { &escalations.names };
-    let weighed = findings.iter().map(|&finding| (finding, escalations.severity(finding)));
 
     Incident {
         id: group.id(),
@@ -419,7 +421,7 @@ fn build_incident(
         actor_count: actors.len() as u64,
         advice: advice.join(" "),
         escalations: reasons,
-        parties: parties::derive(weighed, Subjects { names, filings }),
+        parties: parties::derive(findings, escalations, Subjects { names, filings }),
         actors: top_actors.map(|actor| (actor.entity.to_string().into(), actor.count)).collect(),
     }
 }
@@ -449,8 +451,12 @@ pub(crate) fn partition<'a>(
     escalations: &Escalations,
 ) -> Vec<FindingGroup<'a>> {
     let groups = assignment::assign(findings, filings, escalations);
-    let groups = joins::join_identities(groups, Subjects { names: &escalations.names, filings });
-    joins::join_connections(joins::join_chains(groups, escalations), escalations)
+    let subjects = Subjects { names: &escalations.names, filings };
+    let groups = joins::join_identities(groups, subjects);
+    let groups = joins::join_chains(groups, escalations);
+    let groups = visits::join_visits(groups, &escalations.visitors);
+    let groups = joins::join_connections(groups, escalations);
+    visits::join_spread(groups, subjects)
 }
 
 /// Builds the incidents of some groups, in the order of [`group`]. Each depends only on its group.

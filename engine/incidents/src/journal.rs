@@ -4,13 +4,15 @@
 //!
 //! An *entry* records one change of an incident, and has an author if a person made it.
 
+use crate::investigation::Investigation;
 use crate::record::{AttachmentKind, Change, Comment, Entry, Record};
 use crate::{CommentId, IncidentId, Reach, Records};
 use coordination::clock::{Replica, Stamp};
 use crdts::mvreg::Op;
-use crdts::{CmRDT, MVReg};
+use crdts::{CmRDT, LWWReg, MVReg};
 use domain::Text;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// The records of an incident and of its aliases, oldest first.
 #[derive(Clone, Debug, Default)]
@@ -18,6 +20,8 @@ pub(crate) struct Log {
     pub entries: Vec<Entry>,
     pub comments: Vec<Comment>,
     pub attachments: Vec<(AttachmentKind, Comment)>,
+    /// The latest investigation of the incident or of one of its aliases.
+    pub investigation: Option<LWWReg<Arc<Investigation>, Stamp>>,
 }
 
 impl Log {
@@ -164,6 +168,7 @@ impl Journal {
         let mut entries = Vec::new();
         let mut comments = Vec::new();
         let mut attachments = Vec::new();
+        let mut investigations = Vec::new();
         for (_, record) in records.iter() {
             match record {
                 Record::Entry(entry) => entries.push(&**entry),
@@ -171,12 +176,16 @@ impl Journal {
                 Record::Attachment { kind, comment: attachment } => {
                     attachments.push((*kind, &**attachment))
                 }
+                Record::Investigation { incident, result } => {
+                    investigations.push((*incident, result))
+                }
                 Record::Membership { .. } => {}
             }
         }
         entries.sort_by_key(|entry| entry.stamp);
         comments.sort_by_key(|comment| comment.stamp);
         attachments.sort_by_key(|(_, attachment)| attachment.stamp);
+        investigations.sort_by_key(|(_, result)| result.marker);
 
         // The logs are keyed by leader, so the leaders come first.
         let mut journal = Self::default();
@@ -195,6 +204,10 @@ impl Journal {
         for (kind, attachment) in attachments {
             let id = journal.leader(attachment.incident);
             journal.logs.entry(id).or_default().attachments.push((kind, attachment.clone()));
+        }
+        for (incident, result) in investigations {
+            let id = journal.leader(incident);
+            journal.logs.entry(id).or_default().investigation = Some(result.clone());
         }
         journal
     }

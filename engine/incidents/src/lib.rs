@@ -21,8 +21,10 @@ mod filing;
 pub mod grouping;
 mod history;
 mod id;
+pub mod investigation;
 mod journal;
 pub mod manual;
+mod party_lists;
 mod reach;
 mod record;
 mod records;
@@ -54,7 +56,7 @@ pub use settings::Settings;
 pub use snapshot::Snapshot;
 pub use tracker::{Changes, Tracker};
 pub use triage::status as finding_status;
-pub use view::{Annotations, Details, IncidentList, IncidentRecord};
+pub use view::{Annotations, Details, IncidentList, IncidentRecord, Investigated};
 
 #[cfg(test)]
 mod tests;

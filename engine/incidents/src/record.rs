@@ -4,6 +4,7 @@
 //! order, so replicas converge. A membership assigns a finding to an incident, and an entry is one
 //! change in an incident's history.
 
+use crate::investigation::Investigation;
 use crate::{CommentId, IncidentId, Reach};
 use coordination::clock::{Replica, Stamp};
 use coordination::findings::TriageStatus;
@@ -11,6 +12,8 @@ use coordination::findings::limits::MAX_ASSIGNEE_BYTES;
 use crdts::{CvRDT, LWWReg, VClock};
 use domain::{FindingId, Severity, Text, Timestamp, codec};
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+use std::sync::Arc;
 use strum::{IntoStaticStr, VariantArray};
 
 /// A finding's ID for its membership, and a hash for other records.
@@ -20,6 +23,9 @@ pub const MAX_COMMENT_BYTES: usize = 4_096;
 
 /// Bounds a record from a peer: a comment, its author and their framing.
 const MAX_RECORD_BYTES: usize = MAX_COMMENT_BYTES + 4 * MAX_ASSIGNEE_BYTES;
+
+/// The same for an investigation, whose steps and visits have names of up to 256 bytes.
+const MAX_INVESTIGATION_BYTES: usize = 256 << 10;
 
 /// Why an incident was closed.
 #[derive(
@@ -194,6 +200,11 @@ pub enum Record {
         kind: AttachmentKind,
         comment: Box<Comment>,
     },
+    /// The latest investigation of an incident.
+    Investigation {
+        incident: IncidentId,
+        result: LWWReg<Arc<Investigation>, Stamp>,
+    },
 }
 
 /// The meaning of an attachment's text.
@@ -240,6 +251,10 @@ impl Record {
         Self::entry(incident, stamp, Some(author), change)
     }
 
+    pub fn investigation(incident: IncidentId, stamp: Stamp, result: Investigation) -> Self {
+        Self::Investigation { incident, result: LWWReg { val: result.into(), marker: stamp } }
+    }
+
     /// Returns an automatic membership.
     pub const fn membership(finding: FindingId, incident: IncidentId, stamp: Stamp) -> Self {
         let marker = Marker { is_pinned: false, stamp };
@@ -251,6 +266,7 @@ impl Record {
         match self {
             Self::Membership { incident, .. } => incident.val,
             Self::Entry(entry) => entry.incident,
+            Self::Investigation { incident, .. } => *incident,
             Self::Comment(comment) | Self::Attachment { comment, .. } => comment.incident,
         }
     }
@@ -273,6 +289,7 @@ impl Record {
             Self::Membership { incident, .. } => incident.marker.is_pinned,
             Self::Entry(entry) => entry.author.is_some(),
             Self::Comment(_) | Self::Attachment { .. } => true,
+            Self::Investigation { .. } => false,
         }
     }
 
@@ -281,6 +298,7 @@ impl Record {
         match self {
             Self::Membership { finding, .. } => finding.0,
             Self::Comment(comment) | Self::Attachment { comment, .. } => comment.key(),
+            Self::Investigation { incident, .. } => hash(&("investigation", incident)),
             Self::Entry(entry) => match (&entry.author, &entry.change) {
                 (None, Change::Opened { .. }) => hash(&("opened", entry.incident)),
                 (None, Change::Merged { other }) => {
@@ -299,12 +317,17 @@ impl Record {
     pub fn comment(&self) -> Option<&Comment> {
         match self {
             Self::Comment(comment) | Self::Attachment { comment, .. } => Some(comment),
-            Self::Membership { .. } | Self::Entry(_) => None,
+            Self::Membership { .. } | Self::Entry(_) | Self::Investigation { .. } => None,
         }
     }
 
-    /// Returns the record with its erased names masked, or `None` if the record has none.
+    /// Returns the record without its erased names, or `None` if the record has none.
     pub fn redacted(&self, erasures: &erasure::Erasures) -> Option<Self> {
+        if let Self::Investigation { incident, result } = self {
+            let kept = result.val.without_erased(erasures)?;
+            return Some(Self::investigation(*incident, result.marker, kept));
+        }
+
         let comment = self.comment()?;
         let LWWReg { val, marker } = &comment.text;
         let redacted = erasures.redact(val.as_ref()?, marker.wall)?;
@@ -317,8 +340,14 @@ impl Record {
         })
     }
 
+    /// Returns the size of the record in a message.
+    pub fn weight(&self) -> usize {
+        encode(self).len()
+    }
+
     pub(crate) fn is_within_limits(&self) -> bool {
-        encode(self).len() <= MAX_RECORD_BYTES
+        let is_investigation = matches!(self, Self::Investigation { .. });
+        self.weight() <= if is_investigation { MAX_INVESTIGATION_BYTES } else { MAX_RECORD_BYTES }
     }
 
     /// Merges a record that has the same key.
@@ -330,6 +359,19 @@ impl Record {
             (Self::Comment(own), Self::Comment(other))
             | (Self::Attachment { comment: own, .. }, Self::Attachment { comment: other, .. }) => {
                 own.join(*other)
+            }
+            (
+                Self::Investigation { result: own, .. },
+                Self::Investigation { result: other, .. },
+            ) => {
+                // As with a comment, the shorter of two with one stamp has lost more names.
+                let rank = |result: &LWWReg<Arc<Investigation>, Stamp>| {
+                    let bytes = encode(&result.val);
+                    (result.marker, Reverse((bytes.len(), bytes)))
+                };
+                if rank(&other) > rank(own) {
+                    *own = other;
+                }
             }
             // Several nodes wrote the same entry, and the earliest wins.
             (Self::Entry(own), Self::Entry(other)) if other.stamp < own.stamp => *own = other,

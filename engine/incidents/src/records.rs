@@ -1,8 +1,9 @@
 //! A replica of all records, with the digests by which replicas are compared.
 //!
-//! A record is a finding's membership in an incident, an entry of an incident's history, a comment
-//! or an attachment. Versions of a record merge to the same result in any order.
+//! A record is a finding's membership in an incident, an entry of an incident's history, a comment,
+//! an attachment or an investigation. Versions of a record merge to the same result in any order.
 
+use crate::investigation::Investigation;
 use crate::record::{Marker, Record, RecordKey, ResponseNote, encode};
 use crate::{IncidentId, IncidentList, IncidentRecord};
 use coordination::clock::Stamp;
@@ -112,6 +113,13 @@ impl Records {
             Record::Membership { incident, .. } => Some(incident),
             _ => None,
         }
+    }
+
+    pub(crate) fn investigations(&self) -> impl Iterator<Item = &Investigation> {
+        self.all.values().filter_map(|record| match record {
+            Record::Investigation { result, .. } => Some(&*result.val),
+            _ => None,
+        })
     }
 
     /// Returns the history entry for a step of a response, or `None` until its finding is filed.

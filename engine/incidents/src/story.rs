@@ -1,26 +1,33 @@
 //! The story of an intrusion, which the terminal, the reports, the console and tickets all tell.
 //!
-//! It is built from the [steps](Step) of an incident's findings. The confirmed activities of one
-//! account on one host form a *thread*: trees of commands, or a sequence of calls. The other
-//! matches stand apart.
+//! It is built from the [steps](Step) of an incident's findings, and from those that its
+//! [investigation](Investigation) has found. The steps of one account on one host form a *thread*:
+//! trees of commands, or a sequence of logons, calls or connections. The matches that nothing
+//! connects to a thread stand apart.
 
+mod answers;
+mod found;
 mod indicators;
 mod selection;
+mod threads;
 mod tree;
 
+pub use answers::{Answer, Question};
+pub use found::FoundSteps;
 pub use indicators::Indicators;
 
-use domain::activity::{Action, ActivityId};
+use crate::investigation::{FoundStep, Investigation};
+use domain::activity::Action;
 use domain::event::file_name;
 use domain::timeline::{Cause, Parties, Step};
 use domain::{Host, Severity, Timestamp};
-use identity::short_name;
 use std::borrow::Cow;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use threads::{Places, ThreadSteps};
 use tree::Tree;
 
-/// The most matches that stand apart in a story.
+/// The most matches that stand apart in a story. A short one has a quarter as many as lines.
 const MAX_APART: usize = 8;
 
 /// One command or event.
@@ -37,7 +44,9 @@ pub struct Line<'a> {
     pub notes: Vec<String>,
     /// The host, or else the account.
     pub place: &'a str,
-    step: &'a Step,
+    /// Set if a search has found the event.
+    pub found: Option<&'a FoundStep>,
+    pub step: &'a Step,
 }
 
 impl<'a> Line<'a> {
@@ -46,7 +55,16 @@ impl<'a> Line<'a> {
         let place = if parties.host.is_empty() { &parties.account } else { &parties.host };
         let text = step.command().map_or_else(|| without_place(summary, place), without_shell);
         let cause = Some(cause).filter(|cause| !cause.is_related());
-        Self { time: *time, depth: 0, text: text.into(), cause, notes: Vec::new(), place, step }
+        Self {
+            time: *time,
+            depth: 0,
+            text: text.into(),
+            cause,
+            notes: Vec::new(),
+            place,
+            found: None,
+            step,
+        }
     }
 
     /// Returns the line of a match that is in no thread, and so has no heading to name its place.
@@ -96,13 +114,20 @@ fn without_shell(command: &str) -> &str {
 fn without_place<'s>(summary: &'s str, place: &str) -> &'s str {
     match summary.split_at_checked(place.len()) {
         Some((start, rest)) if start.eq_ignore_ascii_case(place) && !place.is_empty() => {
-            rest.strip_prefix(": ").or(rest.strip_prefix(' ')).unwrap_or(summary)
+            let connection = || {
+                let (port, target) = rest.strip_prefix(':')?.split_once(' ')?;
+                (port.parse::<u16>().is_ok() && target.starts_with("-> ")).then_some(target)
+            };
+            rest.strip_prefix(": ")
+                .or(rest.strip_prefix(' '))
+                .or_else(connection)
+                .unwrap_or(summary)
         }
         _ => summary,
     }
 }
 
-/// The steps of the confirmed activities that began in one place.
+/// The intruder's steps in one place.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Thread<'a> {
     /// The host and the account, or the account and its address. It may need escaping.
@@ -122,34 +147,36 @@ pub struct Story<'a> {
 }
 
 impl<'a> Story<'a> {
-    /// Tells the story in about `limit` lines. Returns `None` unless a confirmed activity has a
-    /// command or several steps, because single events are better shown in order of time.
-    pub fn new(steps: impl IntoIterator<Item = &'a Step>, limit: usize) -> Option<Self> {
+    /// Tells the story in about `limit` lines. Returns `None` unless a search has found a step, or
+    /// a confirmed activity has a command or several steps. Single matches are better shown in
+    /// order of time.
+    pub fn new(
+        steps: impl IntoIterator<Item = &'a Step>,
+        investigation: Option<&'a Investigation>,
+        limit: usize,
+    ) -> Option<Self> {
         let mut steps: Vec<&Step> = steps.into_iter().collect();
         steps.sort_by_key(|step| (step.time, &step.summary, &step.cause.title));
-        let (activities, unconnected) = split_by_activity(&steps);
-        if !activities.iter().any(|own| own.len() > 1 || own[0].command().is_some()) {
-            return None;
-        }
+        let found = FoundSteps::new(investigation);
+        let (places, unconnected) = Places::arrange(&steps, &found)?;
 
-        let mut places = by_heading(activities);
-        let unconnected = join_by_attacker(&mut places, unconnected);
-        let mut trees: Vec<Tree<'a>> = places.iter().map(|(_, steps)| Tree::new(steps)).collect();
+        let mut trees: Vec<Tree<'a>> =
+            places.iter().map(|place| Tree::new(&place.steps, &found)).collect();
         let mut omitted = selection::select(&mut trees, limit);
-        let mut threads: Vec<Thread<'a>> = (places.iter().zip(trees))
-            .map(|((heading, _), tree)| Thread {
-                heading: heading.clone(),
-                lines: tree.into_lines(),
-            })
-            .collect();
+        omitted += investigation.map_or(0, |own| own.omitted as usize);
+        let thread = |(ThreadSteps { heading, .. }, tree): (&ThreadSteps<'a>, Tree<'a>)| Thread {
+            heading: heading.clone(),
+            lines: tree.into_lines(),
+        };
+        let mut threads: Vec<Thread<'a>> = places.iter().zip(trees).map(thread).collect();
         threads.retain(|thread| !thread.lines.is_empty());
 
         let mut apart = first_of_each_rule(unconnected.into_iter().map(Line::apart).collect());
         let significant = apart.partition_point(|line| line.severity() >= Severity::Medium);
-        omitted += apart.drain(significant.min(MAX_APART)..).len();
+        omitted += apart.drain(significant.min(MAX_APART).min(limit / 4)..).len();
         apart.sort_by_key(|line| line.time);
 
-        let indicators = Indicators::of(places.iter().flat_map(|(_, steps)| steps).copied());
+        let indicators = Indicators::of(places.iter().flat_map(|place| &place.steps).copied());
         Some(Self { threads, apart, omitted, indicators })
     }
 
@@ -161,7 +188,7 @@ impl<'a> Story<'a> {
 /// Returns the first line of each of the most severe rules, in order of time. These are the main
 /// steps of the story or, if no activity is confirmed, of all matches.
 pub fn main_steps(steps: &[Step], count: usize) -> Vec<Line<'_>> {
-    let lines = match Story::new(steps, usize::MAX) {
+    let lines = match Story::new(steps, None, usize::MAX) {
         Some(story) => story.lines().cloned().collect(),
         None => steps.iter().map(Line::new).collect(),
     };
@@ -180,96 +207,15 @@ fn first_of_each_rule(mut lines: Vec<Line<'_>>) -> Vec<Line<'_>> {
     lines
 }
 
-/// Returns the steps of each confirmed activity on each host, in the order in which those began,
-/// and the rest.
-fn split_by_activity<'a>(steps: &[&'a Step]) -> (Vec<Vec<&'a Step>>, Vec<&'a Step>) {
-    // An activity that has joined another has steps under both IDs. Its processes reveal that.
-    let traces = || steps.iter().filter_map(|step| step.trace.as_deref());
-    let mut threads = BTreeMap::<ActivityId, ActivityId>::new();
-    let mut owners = BTreeMap::<u64, ActivityId>::new();
-    for trace in traces().filter(|trace| trace.is_confirmed) {
-        threads.insert(trace.activity, trace.activity);
-        owners.extend(trace.process.into_iter().chain(trace.parent).map(|id| (id, trace.activity)));
-    }
-    for trace in traces() {
-        let mut processes = trace.process.into_iter().chain(trace.parent);
-        if let Some(owner) = processes.find_map(|id| owners.get(&id)) {
-            threads.entry(trace.activity).or_insert(*owner);
-        }
-    }
-
-    let mut positions = BTreeMap::new();
-    let mut connected: Vec<Vec<&Step>> = Vec::new();
-    let mut unconnected = Vec::new();
-    for &step in steps {
-        let Some(thread) = step.trace.as_ref().and_then(|trace| threads.get(&trace.activity))
-        else {
-            unconnected.push(step);
-            continue;
-        };
-        let position =
-            *positions.entry((thread, short_name(&step.parties.host))).or_insert(connected.len());
-        connected.resize_with(connected.len().max(position + 1), Vec::new);
-        connected[position].push(step);
-    }
-    (connected, unconnected)
-}
-
-/// Joins the activities that have the same heading.
-fn by_heading(activities: Vec<Vec<&Step>>) -> Vec<(String, Vec<&Step>)> {
-    let mut places: Vec<(String, Vec<&Step>)> = Vec::new();
-    for steps in activities {
-        let heading = heading(&steps);
-        match places.iter_mut().find(|(known, _)| known.eq_ignore_ascii_case(&heading)) {
-            Some((_, known)) => known.extend(steps),
-            None => places.push((heading, steps)),
-        }
-    }
-    places
-}
-
 /// Returns whether `name` is an address outside the organization.
 pub fn is_outside_address(name: &str) -> bool {
     name.parse().is_ok_and(|address| !Host::Ip(address).is_internal())
-}
-
-/// Adds each step from an outside address, such as a failed guess, to the first thread that this
-/// address drives. Puts the threads' steps in order of time, and returns the remaining ones.
-fn join_by_attacker<'a>(
-    places: &mut [(String, Vec<&'a Step>)],
-    mut unconnected: Vec<&'a Step>,
-) -> Vec<&'a Step> {
-    for (_, steps) in places {
-        let sources = steps.iter().map(|&step| step.parties.source.as_str());
-        let attackers: BTreeSet<&str> = sources.filter(|name| is_outside_address(name)).collect();
-        steps.extend(unconnected.extract_if(.., |step| attackers.contains(&*step.parties.source)));
-        steps.sort_by_key(|step| step.time);
-    }
-    unconnected
 }
 
 /// Returns a step's account, unless it is the machine's, which the Security log names in place of
 /// `SYSTEM`.
 fn acting_person(step: &Step) -> &str {
     if step.parties.account.ends_with('$') { "" } else { &step.parties.account }
-}
-
-/// Logs differ in whether they name an account's domain.
-fn without_domain(account: &str) -> &str {
-    account.rsplit_once('\\').map_or(account, |(_, name)| name)
-}
-
-/// Names where an activity took place, and as whom it began.
-fn heading(steps: &[&Step]) -> String {
-    let first =
-        |name: fn(&Step) -> &str| steps.iter().map(|step| name(step)).find(|own| !own.is_empty());
-    let account = first(acting_person);
-
-    match (first(|step| &step.parties.host), account, first(|step| &step.parties.source)) {
-        (Some(host), Some(account), _) => format!("{host}, as {}", without_domain(account)),
-        (None, Some(account), Some(source)) => format!("{account}, from {source}"),
-        (host, account, _) => host.or(account).unwrap_or("An unnamed host").to_owned(),
-    }
 }
 
 #[cfg(test)]

@@ -16,6 +16,7 @@ use crate::filing::Findings;
 use crate::grouping::parties::claims;
 use crate::grouping::subjects::Subjects;
 use crate::grouping::{FindingGroup, IncidentKey};
+use crate::investigation::{Investigation, Visit};
 use crate::record::Change;
 use crate::risk::RiskIndex;
 use crate::settled::SettledIncident;
@@ -27,7 +28,7 @@ use crate::{
 use context::Context;
 use coordination::clock::Stamp;
 use coordination::findings::{ReplicatedFinding, TriageState};
-use domain::{Filing, Filings, Finding, FindingId, Timestamp};
+use domain::{Filing, Filings, Finding, FindingId, Severity, Timestamp};
 use scope::{Links, Scope};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -61,6 +62,13 @@ struct Work {
     /// The groups and the incidents that have lost a finding or gained a record.
     groups: BTreeSet<GroupId>,
     incidents: BTreeSet<IncidentId>,
+}
+
+/// Returns the part of a record on which the assessment depends.
+fn visits(record: Option<&Record>) -> Option<(FindingId, Severity, &[Visit])> {
+    let Record::Investigation { result, .. } = record? else { return None };
+    let Investigation { anchor, severity, visits, .. } = &*result.val;
+    (!visits.is_empty()).then_some((*anchor, *severity, visits))
 }
 
 /// All findings and records of a node, with the incidents that follow from them.
@@ -189,6 +197,7 @@ impl Tracker {
             return;
         }
 
+        work.needs_assessment |= visits(known) != visits(record.as_ref());
         for version in known.into_iter().chain(&record) {
             work.incidents.insert(version.incident());
             work.incidents.extend(version.other_incident());
@@ -217,7 +226,9 @@ impl Tracker {
         let before = self.context.gather(&self.findings, &self.filings, &self.triage);
         let all: Vec<&Finding> = self.findings.values().collect();
         let context: Vec<&Finding> = self.context.members().map(|id| &self.findings[&id]).collect();
-        let new = Assessment::new(&all, &context, &self.filings, &self.triage, settings);
+        let investigations: Vec<_> = self.records.investigations().collect();
+        let new =
+            Assessment::new(&all, &context, &self.filings, &self.triage, &investigations, settings);
         let old = std::mem::replace(&mut self.assessment, new);
         let new = &self.assessment;
 
@@ -225,9 +236,9 @@ impl Tracker {
         let claims_in = |assessment: &Assessment, finding: &Finding| {
             let subjects =
                 Subjects { names: &assessment.escalations.names, filings: &self.filings };
-            let severity = assessment.escalations.severity(finding);
+            let claims = claims(finding, &assessment.escalations, subjects);
             let accounts: Vec<_> = subjects.acting_accounts(finding).collect();
-            (subjects.of_finding(finding), accounts, claims(finding, severity, subjects))
+            (subjects.of_finding(finding), accounts, claims)
         };
         for finding in context {
             if old.escalations.judgement(finding.id) != new.escalations.judgement(finding.id)
@@ -320,7 +331,7 @@ impl Tracker {
             Record::Entry(entry) => {
                 matches!(entry.change, Change::Opened { .. } | Change::Reached(_))
             }
-            Record::Comment(_) | Record::Attachment { .. } => false,
+            Record::Comment(_) | Record::Attachment { .. } | Record::Investigation { .. } => false,
         }
     }
 

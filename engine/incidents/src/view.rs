@@ -2,15 +2,22 @@
 
 use crate::IncidentId;
 use crate::grouping::Precedence;
+use crate::investigation::{self, Investigation};
 use crate::record::ClosingReason;
+use coordination::clock::Stamp;
 use coordination::findings::TriageStatus;
-use domain::{FindingId, Incident, Severity, Text, Timestamp};
+use domain::party::Role;
+use domain::{FindingClass, FindingId, Incident, Severity, Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// The ages at which an incident falls behind the more recent ones of its severity.
 const AGE_STEPS_DAYS: [f64; 4] = [1.0, 7.0, 30.0, 365.0];
+
+/// The longest time for which a notice waits for an investigation.
+const MAX_NOTICE_DELAY_SECS: f64 = 10.0;
 
 /// An incident with its triage state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -49,6 +56,17 @@ pub struct IncidentRecord {
     pub annotations: Annotations,
     #[serde(skip)]
     pub details: Details,
+    /// It is too large for a list, and is sent only on request.
+    #[serde(skip)]
+    pub investigation: Option<Investigated>,
+}
+
+/// The latest investigation of an incident.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Investigated {
+    pub result: Arc<Investigation>,
+    /// When the result last changed.
+    pub stamp: Stamp,
 }
 
 impl IncidentRecord {
@@ -68,6 +86,15 @@ impl IncidentRecord {
     /// Returns whether it is failed guessing and scanning of at most low severity.
     pub fn is_minor_background(&self) -> bool {
         self.details.is_background && self.summary.severity <= Severity::Low
+    }
+
+    /// Returns whether it needs an investigation, and has had none since it last changed.
+    pub fn awaits_investigation(&self) -> bool {
+        let is_current =
+            |own: &Investigated| own.result.basis == investigation::basis(&self.summary);
+        investigation::is_needed(&self.summary)
+            && !self.details.is_background
+            && !self.investigation.as_ref().is_some_and(is_current)
     }
 
     /// Returns the start of the quiet period after which it closes by itself. Only minor
@@ -205,6 +232,27 @@ impl IncidentList {
             }
         }
         successors
+    }
+
+    /// Returns the investigation of the incident that `id` resolves to.
+    pub fn investigation(&self, id: IncidentId) -> Option<Arc<Investigation>> {
+        Some(Arc::clone(&self.resolve(id)?.investigation.as_ref()?.result))
+    }
+
+    /// Returns whether the first notice about an incident should wait, because its investigation
+    /// may be about to show that it is part of an earlier break-in.
+    pub fn may_join_another(&self, incident: &IncidentRecord, now: Timestamp) -> bool {
+        let is_earlier_break_in = |other: &IncidentRecord| {
+            (other.summary.first_seen, other.id) < (incident.summary.first_seen, incident.id)
+                && other.summary.severity >= Severity::Medium
+                && other.summary.parties.iter().any(|party| party.role == Role::Compromised)
+        };
+        // Whoever guesses a password has a way in of their own.
+        incident.summary.class != FindingClass::BruteForce
+            && incident.investigation.is_none()
+            && incident.awaits_investigation()
+            && now.since(incident.opened_at) < MAX_NOTICE_DELAY_SECS
+            && self.open().any(is_earlier_break_in)
     }
 
     pub fn of_finding(&self, finding: FindingId) -> Option<&IncidentRecord> {

@@ -43,6 +43,40 @@ pub fn remove_dir(path: &Path) -> Result<(), Error> {
     }
 }
 
+/// Returns the SHA-256 of a file's bytes, in hexadecimal.
+pub fn sha256(path: &Path) -> std::io::Result<String> {
+    use std::io::BufRead as _;
+
+    let mut file = std::io::BufReader::with_capacity(1 << 16, std::fs::File::open(path)?);
+    let mut hash = Sha256::default();
+    while let chunk @ [_, ..] = file.fill_buf()? {
+        let length = chunk.len();
+        hash.update(chunk);
+        file.consume(length);
+    }
+    Ok(hash.finish())
+}
+
+/// The hash of a file that arrives in parts.
+pub struct Sha256(ring::digest::Context);
+
+impl Default for Sha256 {
+    fn default() -> Self {
+        Self(ring::digest::Context::new(&ring::digest::SHA256))
+    }
+}
+
+impl Sha256 {
+    pub fn update(&mut self, part: &[u8]) {
+        self.0.update(part);
+    }
+
+    /// Returns the hash as `sha256sum` prints it.
+    pub fn finish(self) -> String {
+        formatting::hex(self.0.finish().as_ref())
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

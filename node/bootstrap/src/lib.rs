@@ -188,14 +188,20 @@ impl RunningNode {
         self.incidents.get()
     }
 
-    /// Closes the syslog and NetFlow listeners of all tenants, and waits until their records are
-    /// analyzed. The future from [`prepare_pipeline`] must still be polled meanwhile.
-    pub async fn drain_listeners(&self) -> Result<(), DrainTimeout> {
-        let mut gateways = vec![Arc::clone(&self.gateway)];
+    /// Closes the syslog and NetFlow listeners of all tenants, waits until their records are
+    /// analyzed, and stores what detection has learned. The future from [`prepare_pipeline`] must
+    /// still be polled meanwhile.
+    pub async fn finish_analysis(&self) -> Result<(), DrainTimeout> {
+        let mut inputs = vec![(Arc::clone(&self.gateway), Arc::clone(&self.data))];
         if let Some(tenants) = &self.tenants {
-            gateways.extend(tenants.gateways().await);
+            inputs.extend(tenants.inputs().await);
         }
-        join_all(gateways.iter().map(|gateway| gateway.drain())).await.into_iter().collect()
+        let finished = inputs.iter().map(|(gateway, data)| async move {
+            let drained = gateway.drain().await;
+            data.save_state().await;
+            drained
+        });
+        join_all(finished).await.into_iter().collect()
     }
 
     /// Waits until the node is a full member. Its directory is then no longer marked as a restored

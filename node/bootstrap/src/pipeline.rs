@@ -39,6 +39,7 @@ use incident_service::{IncidentDeps, IncidentService, SETTLED_FILE, SettledStore
 use ingest::nats::NatsIngest;
 use ingest::netflow::NetflowIngest;
 use ingest::syslog::SyslogIngest;
+use investigation_service::Investigator;
 use model_service::retraining::federation::RegionalTrainer;
 use model_service::retraining::{self, Retraining};
 use model_service::rollout;
@@ -405,6 +406,7 @@ fn edge_services(
         group("collectors", Vec::new()),
         shared.collectors.service(),
         subscriptions(config, running, archive).service(),
+        investigator(running, &shared.incidents, archive).service(),
         planning.deadlines,
         planning.capacity,
         protection.vault,
@@ -529,6 +531,22 @@ fn notifier(
     running.api.enable_consumers(&notifier);
     running.registry.register(&notifier);
     notifier
+}
+
+fn investigator(
+    running: &RunningNode,
+    incidents: &Arc<IncidentService>,
+    archive: &Arc<Archive>,
+) -> Arc<Investigator> {
+    let investigator = Arc::new(Investigator {
+        incidents: Arc::clone(incidents),
+        findings: Arc::clone(running.member.replication()),
+        archive: Arc::clone(archive),
+        control_log: running.member.reader(),
+        clock: Arc::new(SystemClock::start()),
+    });
+    running.monitor.register_weak(&investigator);
+    investigator
 }
 
 fn collectors(

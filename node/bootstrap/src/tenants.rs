@@ -13,6 +13,7 @@ use actors::service::Service;
 use api::Api;
 use cluster::consensus::FatalHandler;
 use cluster::member::{ControlLogReader, TenantDeps};
+use datapath::DataPath;
 use datapath::receiver::budget::IngestBudget;
 use domain::{Text, lock};
 use encryption::{NodeVault, TenantFiles};
@@ -108,10 +109,12 @@ impl TenantHost {
         reason.ok().and_then(|reason| reason.clone()).unwrap_or_default()
     }
 
-    pub(super) async fn gateways(&self) -> Vec<Arc<Gateway>> {
+    pub(super) async fn inputs(&self) -> Vec<(Arc<Gateway>, Arc<DataPath>)> {
         let running = self.running.lock().await;
         let tenants = running.iter().flat_map(BTreeMap::values);
-        tenants.map(|tenant| Arc::clone(&tenant.node.gateway)).collect()
+        tenants
+            .map(|tenant| (Arc::clone(&tenant.node.gateway), Arc::clone(&tenant.node.data)))
+            .collect()
     }
 
     /// Stops all tenants and closes their files.

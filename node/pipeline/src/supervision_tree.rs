@@ -104,7 +104,7 @@ pub const LEARNING: [&str; 2] = ["sampler", "trainer"];
 const ARCHIVE: [&str; 4] = ["writer", "sealer", "copier", "catch-up"];
 
 /// The children of the `edge` branch, in start order.
-pub const EDGE: [&str; 23] = [
+pub const EDGE: [&str; 24] = [
     "archive",
     "api",
     "channels",
@@ -117,6 +117,7 @@ pub const EDGE: [&str; 23] = [
     "collectors",
     "collect",
     "subscriptions",
+    "investigator",
     "deadlines",
     "capacity",
     "vault",

@@ -10,6 +10,8 @@
 
 mod adapters;
 pub mod bench;
+mod grouping;
+mod investigation;
 mod new_logs;
 mod outlines;
 mod report_builder;
@@ -19,6 +21,8 @@ pub use new_logs::LogFinder;
 pub use adapters::timeline::TimelineFile;
 pub use outlines::Outlines;
 
+use crate::grouping::Grouping;
+use crate::investigation::Logs;
 use crate::report_builder::ReportInputs;
 use actors::detection::findings::{FindingsMessage, FindingsStatus, RunOutcome};
 use actors::detection::models::{Learner, ModelHost, save_with_labels};
@@ -30,12 +34,14 @@ use actors::observe::Observed;
 use actors::ports::{Buggify, Clock, NoFaults, ThreadMode};
 use detection::exceptions::Exceptions;
 use domain::limits::{FINITE_JOIN_FACTOR, MAX_JOINED_BATCHES, SHARD_CREDITS};
-use domain::{DetectorKind, Finding, Label, SourceId, Text};
+use domain::{DetectorKind, Finding, Incident, Label, SourceId, Text};
 use entities::IncidentBudget;
 use features::networks::InternalNetworks;
 use features::state::StateEntry;
 use host::{InputLocation, SystemClock, UdpReceiver};
+use incident_service::local;
 use incidents::grouping::BackgroundSeverity;
+use incidents::investigation::Investigation;
 use learning::{CLASS_MIN_ROWS, TrainingConfig};
 use models::bundle::Bundle;
 use models::calibration::Budget;
@@ -43,7 +49,9 @@ use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
 use pipeline::dispatcher::ShardDispatcher;
 use pipeline::inputs::{Input, follow_position, start_time};
 use pipeline::reader::{self, InputOpener, InputReader, InputSummary, MAX_MERGED_INPUTS};
-use pipeline::recorder::{self, Bundles, NEWEST_CHECKPOINT, RecorderHandle, StoreRecorder};
+use pipeline::recorder::{
+    self, Bundles, NEWEST_CHECKPOINT, RecorderHandle, ReportData, StoreRecorder,
+};
 use pipeline::supervision_tree::{self, Node, PipelineDeps};
 use pipeline::training;
 use report::model::RunReport;
@@ -275,22 +283,27 @@ pub async fn run(
     let mut inputs = InputReader::new(inputs, dispatcher, Arc::clone(&clock), reading.clone());
     inputs.scanner = scanner;
     inputs.period = request.period.from..=request.period.to;
-    let (mut totals, node) = dispatch_all(&mut inputs, node, stop).await?;
+    let (mut totals, node) = dispatch_all(&mut inputs, node, stop.clone()).await?;
     node.stop().await;
 
     let mut sources = rejected_inputs(&request);
     sources.extend(inputs.into_summaries());
-    let filed =
-        store.map(|store| finish_store(&store, &request, &mut sources, &*clock)).transpose()?;
+    store.as_ref().map(|store| finish_store(store, &request, &mut sources)).transpose()?;
     let mut recorded = recorder.0.take_report_data();
     if request.follow {
         // Leave out the findings that were resumed but have not changed.
         totals.findings = std::mem::take(&mut recorded.findings).into_values().collect();
     }
 
+    let grouping = Grouping::new(&totals.findings, &recorded.filings, &request);
+    let logs = Logs::of(&request, stop);
+    let (incidents, investigations) =
+        conclude(grouping, logs, &recorded, store.as_deref(), &*clock).await?;
+
     let (progress, _) = reading.read();
     Ok(report_builder::build_report(ReportInputs {
-        filed,
+        incidents,
+        investigations,
         request: &request,
         started,
         finished: clock.wall(),
@@ -301,6 +314,24 @@ pub async fn run(
         bundle: models.current(),
         backpressure_stalls: progress.held_back,
     }))
+}
+
+/// Investigates the incidents in `logs`, and files both in the store.
+async fn conclude(
+    mut grouping: Grouping<'_>,
+    logs: Option<Logs>,
+    recorded: &ReportData,
+    store: Option<&Store>,
+    clock: &dyn Clock,
+) -> Result<(Vec<Incident>, Vec<Investigation>), Error> {
+    let investigations = match logs {
+        Some(logs) => investigation::investigate(&mut grouping, &logs).await,
+        None => Vec::new(),
+    };
+
+    let filed = store.map(|store| local::snapshot_with(store, &investigations, clock.wall()));
+    let filed = filed.transpose()?.map(|snapshot| snapshot.list).unwrap_or_default();
+    Ok((grouping.into_incidents(&recorded.examples, &filed), investigations))
 }
 
 /// Summarizes the inputs that were rejected before the run.
@@ -316,13 +347,12 @@ fn rejected_inputs(request: &RunRequest) -> Vec<InputSummary> {
         .collect()
 }
 
-/// Commits the final position in each input, and returns the incidents of the store.
+/// Commits the final position in each input.
 fn finish_store(
     store: &Store,
     request: &RunRequest,
     sources: &mut [InputSummary],
-    clock: &dyn Clock,
-) -> Result<incidents::IncidentList, Error> {
+) -> Result<(), Error> {
     request.losses.raise_to(Loss::FindingEvidenceEvicted, store.evicted());
 
     // With a limited period, no positions are saved, because a later `--follow` would then skip the
@@ -331,7 +361,7 @@ fn finish_store(
     let ends = sources.iter_mut().filter_map(|input| input.end.take());
     let checkpoints = ends.filter(|_| is_whole).collect();
     store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })?;
-    Ok(incident_service::local::snapshot(store, clock.wall())?.list)
+    Ok(())
 }
 
 /// The stored state that a follower adds to.

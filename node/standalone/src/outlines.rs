@@ -2,7 +2,6 @@
 
 use actors::detection::observer::VerdictObserver;
 use detection::aggregation::MAX_OPEN_FINDINGS;
-use detection::processor::MatchSelection;
 use domain::timeline::{Match, Outline};
 use domain::{FindingId, Verdict, lock};
 use features::FeatureBatch;
@@ -11,22 +10,12 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 /// The outlines of a run's findings. It must be among the run's observers.
+#[derive(Default)]
 pub struct Outlines {
-    selection: MatchSelection,
     outlines: Mutex<BTreeMap<FindingId, Outline>>,
 }
 
 impl Outlines {
-    /// Collects the steps of activities, which stories need.
-    pub fn of_activities() -> Self {
-        Self { selection: MatchSelection::Traced, outlines: Mutex::default() }
-    }
-
-    /// Collects all steps, which pictures need.
-    pub fn of_all_findings() -> Self {
-        Self { selection: MatchSelection::All, outlines: Mutex::default() }
-    }
-
     pub fn take(&self) -> BTreeMap<FindingId, Outline> {
         std::mem::take(&mut lock(&self.outlines))
     }
@@ -37,8 +26,8 @@ impl Outlines {
 impl VerdictObserver for Outlines {
     fn on_verdicts(&self, _: &Arc<FeatureBatch>, _: &[Verdict], _: Duration) {}
 
-    fn wanted_matches(&self) -> MatchSelection {
-        self.selection
+    fn wants_matches(&self) -> bool {
+        true
     }
 
     fn on_matches(&self, matches: &[Match]) {

@@ -8,27 +8,23 @@ use actors::detection::findings::RunOutcome;
 use detection::ensemble::thresholds;
 use detection::exceptions::Exceptions;
 use detection::tally::{BIN_WIDTH, Tally};
-use domain::{CounterKind, Finding, FindingId, HourCounts, Incident, Timestamp};
+use domain::{CounterKind, FindingId, HourCounts, Incident, Text, Timestamp};
 use forecast::forecasters::ForecastersSnapshot;
 use forecast::{ForecastConfig, Forecasters, History, Outlook};
-use incidents::grouping::{Escalations, group_with};
-use incidents::{IncidentId, IncidentList, combine};
+use incidents::investigation::Investigation;
 use learning::sample::FIRST_BUNDLE_ROWS;
 use models::blend::Thresholds;
 use models::bundle::Bundle;
 use models::calibration::Budget;
 use models::detectors::voters;
-use pipeline::adapters::examples::ExampleStore;
 use pipeline::reader::{InputSummary, QuarantineSample};
 use pipeline::recorder::ReportData;
-use report::evidence::add_techniques;
 use report::model::{
     BundleReport, ClassReport, EntityReport, ExceptionHits, Histogram, LabelReport, MissingVoter,
     OutputPaths, OverloadReport, QuarantineExample, RunReport, RunState, Scorer, SourceReport,
     SuppressionReport, TimelineBucket, VerdictCounts,
 };
 use search::why_inactive;
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -40,8 +36,8 @@ const MAX_ACCOUNTS: usize = 50;
 /// The inputs from which a run report is built.
 pub struct ReportInputs<'a> {
     pub request: &'a RunRequest,
-    /// The incidents of the run's store, if it has one.
-    pub filed: Option<IncidentList>,
+    pub incidents: Vec<Incident>,
+    pub investigations: Vec<Investigation>,
     /// Wall-clock start time.
     pub started: Timestamp,
     /// Wall-clock end time.
@@ -60,9 +56,8 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
     let ReportInputs { request, sources, totals, recorded, bundle, .. } = inputs;
     let tally = totals.tally;
     let findings = totals.findings;
-    let filed = inputs.filed.unwrap_or_default();
-    let incidents =
-        group_incidents(&findings, &recorded.filings, request, &recorded.examples, &filed);
+    let mut incidents = inputs.incidents;
+    let investigations = attach(inputs.investigations, &mut incidents);
     let seconds = inputs.elapsed.as_secs_f64();
 
     let mut shed = BTreeMap::new();
@@ -93,6 +88,7 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
         incidents,
         examples: recorded.examples,
         outlines: BTreeMap::new(),
+        investigations,
         timeline: timeline(&tally),
         forecasts: forecast_totals(&recorded.hours),
         histograms: histograms(&tally, bundle.as_deref(), &request.budget),
@@ -121,70 +117,19 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
     }
 }
 
-/// The groups of findings that make up one incident.
-struct IncidentParts {
-    /// The position of the first group in the run's own order.
-    rank: usize,
-    groups: Vec<Incident>,
-}
-
-/// Returns the incidents of a run, each with the techniques of all rules that matched. They follow
-/// the `filed` incidents of the store, which an analyst may have merged or separated.
-fn group_incidents(
-    findings: &[Finding],
-    filings: &domain::Filings,
-    request: &RunRequest,
-    examples: &ExampleStore,
-    filed: &IncidentList,
-) -> Vec<Incident> {
-    let stored =
-        filed.incidents.iter().flat_map(|incident| incident.findings().map(|id| (id, incident.id)));
-    let stored: BTreeMap<FindingId, IncidentId> = stored.collect();
-    let by_id: BTreeMap<FindingId, &Finding> =
-        findings.iter().map(|finding| (finding.id, finding)).collect();
-
-    let mut escalations = Escalations::new(
-        &findings.iter().collect::<Vec<_>>(),
-        filings,
-        &request.rules.chains,
-        &Default::default(),
-    );
-    escalations.background_severity = request.background_severity;
-
-    let group = |findings: &[Finding]| group_with(findings, filings, &escalations);
-    // Each of the run's groups is divided by the stored incident of its findings, and the parts
-    // with the same incident ID are then combined.
-    let mut members = BTreeMap::<Option<IncidentId>, IncidentParts>::new();
-    for (rank, whole) in group(findings).into_iter().enumerate() {
-        // A finding that is not stored follows the first one of its group that is.
-        let own = || whole.findings.iter().filter_map(|id| by_id.get(id).copied());
-        let first = own().find_map(|finding| stored.get(&finding.id).copied());
-        let default = first.or_else(|| IncidentId::for_findings(own()));
-        let mut parts = BTreeMap::<_, Vec<Finding>>::new();
-        for finding in own() {
-            let id = stored.get(&finding.id).copied().or(default);
-            parts.entry(id).or_default().push(finding.clone());
-        }
-
-        // Only a group that the store has divided needs to be grouped again.
-        let mut whole = (parts.len() == 1).then_some(whole);
-        for (id, part) in parts {
-            let groups = whole.take().map_or_else(|| group(&part), |whole| vec![whole]);
-            let entry = members.entry(id).or_insert(IncidentParts { rank, groups: Vec::new() });
-            entry.groups.extend(groups);
-        }
-    }
-
-    let describe = |(id, IncidentParts { rank, groups }): (Option<IncidentId>, IncidentParts)| {
-        let mut incident = Incident { id: id?.into(), ..combine(groups)? };
-        for id in incident.findings.clone() {
-            add_techniques(&mut incident, examples.get(id).iter());
-        }
-        Some((rank, incident))
+/// Adds the parties of each investigation to the incident of its anchor, whose ID is its key.
+fn attach(
+    investigations: Vec<Investigation>,
+    incidents: &mut [Incident],
+) -> BTreeMap<Text, Arc<Investigation>> {
+    let mut by_anchor: BTreeMap<FindingId, Investigation> =
+        investigations.into_iter().map(|result| (result.anchor, result)).collect();
+    let attach = |incident: &mut Incident| {
+        let result = incident.findings.iter().find_map(|id| by_anchor.remove(id))?;
+        result.add_parties_to(incident);
+        Some((incident.id.clone(), result.into()))
     };
-    let mut all: Vec<_> = members.into_iter().filter_map(describe).collect();
-    all.sort_by_key(|(rank, incident)| (Reverse(incident.severity), *rank));
-    all.into_iter().map(|(_, incident)| incident).collect()
+    incidents.iter_mut().filter_map(attach).collect()
 }
 
 /// Forecasts the total events, attacks and findings from the hourly counts of a run.
@@ -314,7 +259,7 @@ fn bundle_report(bundle: &Bundle, budget: &Budget) -> BundleReport {
 }
 
 /// Returns the results for each ground-truth label, if the logs had such labels.
-fn labelled(tally: &Tally) -> Option<BTreeMap<domain::Text, LabelReport>> {
+fn labelled(tally: &Tally) -> Option<BTreeMap<Text, LabelReport>> {
     if tally.labels.is_empty() {
         return None;
     }

@@ -56,6 +56,8 @@ pub enum Feature {
     RemovalRevokesKeys,
     #[display("webhooks that subscribe to stalled analysis")]
     StallEvents,
+    #[display("investigations")]
+    Investigations,
 }
 
 impl Feature {
@@ -69,7 +71,8 @@ impl Feature {
             Self::QuotedCommands
             | Self::SourceUrls
             | Self::RemovalRevokesKeys
-            | Self::StallEvents => FeatureLevel(6),
+            | Self::StallEvents
+            | Self::Investigations => FeatureLevel(6),
         }
     }
 }

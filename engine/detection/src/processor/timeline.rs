@@ -19,24 +19,7 @@ pub struct WantedMatches {
     /// Whether to fill [`FinalizedBatch::stored_matches`].
     pub stored: bool,
     /// The content of [`FinalizedBatch::observed_matches`].
-    pub observed: MatchSelection,
-}
-
-/// A selection of matches. Each includes those before it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum MatchSelection {
-    #[default]
-    None,
-    /// The events of activities.
-    Traced,
-    /// All rule matches and model alerts too, including those that are too weak for a finding.
-    All,
-}
-
-impl MatchSelection {
-    fn includes(self, is_traced: bool) -> bool {
-        self >= if is_traced { Self::Traced } else { Self::All }
-    }
+    pub observed: bool,
 }
 
 /// Returns the part of a match that depends only on its event.
@@ -75,7 +58,7 @@ impl VerdictProcessor {
         finalized: &mut FinalizedBatch,
     ) {
         let is_stored = membership.is_some_and(|membership| self.stores(membership));
-        if !is_stored && !self.wanted_matches.observed.includes(trace.is_some()) {
+        if !is_stored && !self.wanted_matches.observed {
             return;
         }
 
@@ -101,7 +84,7 @@ impl VerdictProcessor {
     }
 
     pub(super) fn publish(&self, matched: Match, is_stored: bool, finalized: &mut FinalizedBatch) {
-        if self.wanted_matches.observed.includes(matched.trace.is_some()) {
+        if self.wanted_matches.observed {
             finalized.observed_matches.push(matched.clone());
         }
         if is_stored {

@@ -1,13 +1,13 @@
 //! Derives which [activities](domain::activity) are confirmed, and which of them are one intrusion.
 //!
 //! Only the matches of a confirmed activity raise each other. A confirmed activity is *linked* to
-//! one that it started on another host, and to one that the same outside address drives. The linked
+//! one that it started on another host, and to the next that the same attacker drives. The linked
 //! activities form a *component*, whose findings belong to one incident.
 
 use super::escalation::RaisedFinding;
 use super::subjects::Subjects;
 use domain::activity::{
-    ActivityId, CONFIRMATION_SECS, CONFIRMING_TACTICS, Observation, Reach, Weight,
+    ActivityId, CONFIRMATION_SECS, CONFIRMING_TACTICS, HOSTILE_SECS, Observation, Reach, Weight,
     tactics_within_hour,
 };
 use domain::entity::Entity;
@@ -117,8 +117,9 @@ fn unusual_tactics(members: &[Member<'_>]) -> (usize, Timestamp) {
 
 /// Returns the members that an activity's own evidence confirms.
 fn confirmed_members<'a>(members: &[Member<'a>]) -> Vec<Member<'a>> {
-    if members.iter().any(is_hostile) {
-        return members.to_vec();
+    if let Some(latest) = members.iter().rfind(|own| is_hostile(own)) {
+        let end = latest.finding.last_seen.plus_secs(HOSTILE_SECS);
+        return members.iter().filter(|own| own.finding.first_seen <= end).copied().collect();
     }
 
     let (tactics, confirmed_at) = unusual_tactics(members);
@@ -165,15 +166,29 @@ impl<'a> Component<'a> {
         }
 
         // A finding has one reason, and that of a link says more.
+        let mut severities = BTreeMap::<FindingId, Severity>::new();
+        for raised in &escalations {
+            let highest = severities.entry(raised.finding.id).or_default();
+            *highest = raised.severity.max(*highest);
+        }
         let mut linked: Vec<RaisedFinding<'a>> = Vec::new();
         for (finding, reason) in self.links {
-            let own = escalations.iter().filter(|raised| raised.finding.id == finding.id);
-            let severity = own.map(|raised| raised.severity).fold(finding.severity, Severity::max);
+            let severity = severities.get(&finding.id).copied().unwrap_or(finding.severity);
             linked.push(RaisedFinding { finding, severity, reason });
         }
         linked.extend(escalations);
         linked
     }
+}
+
+/// The one who drives some hostile sessions.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Attacker {
+    origin: Host,
+    /// An internal origin may be a gateway, so its sessions must also share their account.
+    account: Option<Entity>,
+    /// Forged sessions have a sequence of their own, so that they cannot interrupt a real one.
+    is_untrusted: bool,
 }
 
 /// Follows the links from the confirmed activities.
@@ -182,8 +197,8 @@ struct Linker<'l, 'a> {
     subjects: Subjects<'l>,
     /// The activities that another host may have started, by their host and their start.
     remote: BTreeSet<(Entity, Timestamp, ActivityId)>,
-    /// The hostile activities of each outside address, by their start.
-    by_attacker: BTreeSet<(Host, Timestamp, ActivityId)>,
+    /// The hostile activities of each attacker, by their start.
+    by_attacker: BTreeSet<(Attacker, Timestamp, ActivityId)>,
 }
 
 impl<'l, 'a> Linker<'l, 'a> {
@@ -197,7 +212,7 @@ impl<'l, 'a> Linker<'l, 'a> {
                 }
                 let attackers = linker.attackers(member);
                 let start = member.finding.first_seen;
-                linker.by_attacker.extend(attackers.into_iter().map(|host| (host, start, id)));
+                linker.by_attacker.extend(attackers.into_iter().map(|own| (own, start, id)));
             }
         }
         linker
@@ -216,13 +231,35 @@ impl<'l, 'a> Linker<'l, 'a> {
         Entity::Host(self.subjects.host(finding, &Host::parse(name)))
     }
 
-    /// Returns the outside addresses from which a hostile match came.
-    fn attackers(&self, member: &Member<'_>) -> Vec<Host> {
-        let is_account = matches!(member.finding.entity, Entity::User(_));
+    /// Returns those from whom a hostile match came.
+    fn attackers(&self, member: &Member<'_>) -> Vec<Attacker> {
+        let finding = member.finding;
+        let is_account = matches!(finding.entity, Entity::User(_));
         let kind = if is_account { TermKind::Peer } else { TermKind::Origin };
-        let sources = self.subjects.terms(member.finding, kind).map(Host::parse);
-        let is_outside = |host: &Host| matches!(host, Host::Ip(_)) && !host.is_internal();
-        sources.filter(|host| is_hostile(member) && is_outside(host)).collect()
+        let attacker = |origin: Host| {
+            let account = if origin.is_internal() {
+                let name = self.subjects.terms(finding, TermKind::Principal).next()?;
+                Some(self.subjects.account(finding, name))
+            } else {
+                None
+            };
+            Some(Attacker { origin, account, is_untrusted: finding.is_untrusted() })
+        };
+
+        let origins = self.subjects.terms(finding, kind).map(Host::parse);
+        let addresses = origins.filter(|host| is_hostile(member) && matches!(host, Host::Ip(_)));
+        addresses.filter_map(attacker).collect()
+    }
+
+    /// Returns the activities of `attacker` just before and after this one, within a day. Linking
+    /// all pairs would give the same components, in quadratic time.
+    fn neighbors(&self, attacker: &Attacker, start: Timestamp, id: ActivityId) -> Vec<ActivityId> {
+        let at = |offset, id| (attacker.clone(), start.plus_secs(offset), id);
+        let own = (attacker.clone(), start, id);
+        let before = self.by_attacker.range(at(-CONFIRMATION_SECS, ActivityId(0))..own.clone());
+        let after = self.by_attacker.range(own..=at(CONFIRMATION_SECS, ActivityId(u64::MAX)));
+        // The first of those after it is the activity itself.
+        before.rev().take(1).chain(after.take(2)).map(|(.., id)| *id).collect()
     }
 
     /// Returns the components, each with its members in time order.
@@ -281,12 +318,12 @@ impl<'l, 'a> Linker<'l, 'a> {
         }
 
         for attacker in self.attackers(member) {
-            let at = |offset| finding.first_seen.plus_secs(offset);
-            let first = (attacker.clone(), at(-CONFIRMATION_SECS), ActivityId(0));
-            let last = (attacker.clone(), at(CONFIRMATION_SECS), ActivityId(u64::MAX));
-            let reason = format!("Several hostile sessions came from {attacker}.");
-            links
-                .extend(self.by_attacker.range(first..=last).map(|(.., id)| (*id, reason.clone())));
+            let reason = format!("Several hostile sessions came from {}.", attacker.origin);
+            for is_untrusted in [false, true] {
+                let attacker = Attacker { is_untrusted, ..attacker.clone() };
+                let neighbors = self.neighbors(&attacker, finding.first_seen, id);
+                links.extend(neighbors.into_iter().map(|next| (next, reason.clone())));
+            }
         }
 
         // Anyone could have written an untrusted record, so it must not raise real activity.

@@ -10,7 +10,9 @@ use super::background::{Background, BackgroundSeverity};
 use super::connections::{self, Connection, Connections};
 use super::intrusions::{Intrusions, Precedence};
 use super::subjects::{Names, Subjects};
+use super::visits::Visitors;
 use super::{cascade, weak_signals};
+use crate::investigation::Investigation;
 use domain::entity::Entity;
 use domain::terms::TermKind;
 use domain::{Filings, Finding, FindingId, Severity, Text, technique};
@@ -47,6 +49,7 @@ pub(crate) struct Judgement<'a> {
     chain_end: Option<FindingId>,
     connection: Option<Connection>,
     intruder: Option<&'a Entity>,
+    visitor: Option<FindingId>,
     precedence: Option<Precedence>,
     is_background: Option<bool>,
 }
@@ -75,6 +78,7 @@ pub struct Escalations {
     chain_ends: BTreeMap<FindingId, FindingId>,
     pub(super) connections: Connections,
     pub(super) intrusions: Intrusions,
+    pub(super) visitors: Visitors,
     pub(super) background: Background,
     pub background_severity: BackgroundSeverity,
 }
@@ -118,6 +122,23 @@ impl Escalations {
         Self { names, ..escalations }
     }
 
+    /// Notes which of `findings` arose during the visits that `investigations` have found. That
+    /// decides their incident, and raises no severity. Returns whether anything has changed.
+    pub fn follow_visits(
+        &mut self,
+        findings: &[&Finding],
+        filings: &Filings,
+        investigations: &[&Investigation],
+    ) -> bool {
+        let visitors = match investigations {
+            [] => Visitors::default(),
+            _ => Visitors::new(findings, investigations, Subjects { names: &self.names, filings }),
+        };
+        let is_changed = visitors != self.visitors;
+        self.visitors = visitors;
+        is_changed
+    }
+
     /// Returns all that other findings change about one.
     pub(crate) fn judgement(&self, id: FindingId) -> Judgement<'_> {
         Judgement {
@@ -125,6 +146,7 @@ impl Escalations {
             chain_end: self.chain_end(id),
             connection: self.connections.get(id),
             intruder: self.intrusions.intruder(id),
+            visitor: self.visitors.get(id),
             precedence: self.intrusions.precedence(id),
             is_background: self.background.override_of(id),
         }

@@ -1,24 +1,18 @@
-//! Follows an intruder: the attempts before a hostile logon, and what its account and its host do
-//! next, belong to the incident of the logon's source.
+//! Follows an intruder: the attempts before a hostile logon, and the sessions that come from the
+//! same source, belong to the incident of that source.
+//!
+//! This needs no search, so it holds at once. [`super::visits`] adds what only a search can show.
 
 use super::subjects::Subjects;
 use domain::entity::Entity;
 use domain::targets::{replicated_targets, target_account};
-use domain::{Filings, Finding, FindingClass, FindingId, Severity, Timestamp};
-use features::default_accounts::is_default_account;
-use identity::{is_qualified_account, local_name};
+use domain::terms::TermKind;
+use domain::{Filings, Finding, FindingClass, FindingId, Host, Severity};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The time before and after a logon in which the other findings of its source belong to it.
 pub(super) const SOURCE_SECS: f64 = 86_400.0;
-
-/// The time after a logon in which activity on its host is attributed to the intruder. Later
-/// activity is as likely to be the owner's.
-const SESSION_SECS: f64 = 6.0 * 3_600.0;
-
-/// The time by which other logs' records of the same break-in may precede the logon's finding.
-const LEAD_SECS: f64 = 300.0;
 
 /// Returns the accounts that logged on in a finding about guessing or about remote access.
 pub(super) fn logged_on_accounts<'a>(finding: &'a Finding, filings: &'a Filings) -> Vec<&'a str> {
@@ -57,8 +51,6 @@ struct Logon<'a> {
     finding: &'a Finding,
     is_external: bool,
     accounts: Vec<Entity>,
-    /// The hosts that the source tried. The finding does not say which of them let it in.
-    hosts: Vec<Entity>,
 }
 
 impl<'a> Logon<'a> {
@@ -82,64 +74,48 @@ impl<'a> Logon<'a> {
         if accounts.is_empty() {
             return None;
         }
-        Some(Self { finding, is_external, accounts, hosts: subjects.targets(finding) })
+        Some(Self { finding, is_external, accounts })
     }
 
     const fn precedence(&self) -> Precedence {
         if self.is_external { Precedence::Intrusion } else { Precedence::InternalIntrusion }
     }
-
-    /// Returns whether activity of `accounts` on `hosts` may be this logon's session.
-    fn explains(&self, accounts: &[Entity], hosts: &[Entity]) -> bool {
-        let is_on_host = hosts.iter().any(|host| self.hosts.contains(host));
-        // On the logon's own host, a name without a domain is that of the account that logged on.
-        let is_short_form = |account: &Entity| {
-            let local = |entity: &Entity| entity.with_text(local_name);
-            let is_bare = |entity: &Entity| !entity.with_text(is_qualified_account);
-            let matches = |own| (is_bare(own) || is_bare(account)) && local(own) == local(account);
-            is_on_host && self.accounts.iter().any(matches)
-        };
-        let is_own = |account: &&Entity| self.accounts.contains(account) || is_short_form(account);
-
-        match accounts.iter().find(is_own) {
-            // A default name such as `root` is a different account on each host, so the host must
-            // match too.
-            Some(account) => is_on_host || !account.with_text(is_default_account),
-            // Activity without an account is attributed only if the logon's host is certain.
-            None => accounts.is_empty() && is_on_host && self.hosts.len() == 1,
-        }
-    }
 }
 
-/// The logons of each source, account or host, in time order.
+/// The logons of each source, in time order.
 type LogonIndex<'a> = BTreeMap<&'a Entity, Vec<&'a Logon<'a>>>;
 
-/// Returns the last logon of `entity` that had begun by `time`.
-fn latest<'a>(index: &LogonIndex<'a>, entity: &Entity, time: Timestamp) -> Option<&'a Logon<'a>> {
-    let logons = index.get(entity)?;
-    let begun = logons.partition_point(|logon| logon.finding.first_seen <= time);
-    logons[..begun].last().copied()
+/// Returns the last logon from `source` within a day of `finding`.
+fn logon_near<'a>(
+    index: &LogonIndex<'a>,
+    source: &Entity,
+    finding: &Finding,
+) -> Option<&'a Logon<'a>> {
+    let logons = index.get(source)?;
+    let until = finding.last_seen.plus_secs(SOURCE_SECS);
+    let latest = logons[..logons.partition_point(|own| own.finding.first_seen <= until)].last()?;
+    (finding.first_seen.since(latest.finding.last_seen) <= SOURCE_SECS).then_some(latest)
 }
 
-/// Returns the latest logon whose session may have caused `finding`.
-fn session_of<'a>(
+/// Returns the logon whose source has opened the session of `finding`.
+fn logon_of_session<'a>(
     finding: &Finding,
-    sessions: &LogonIndex<'a>,
+    index: &LogonIndex<'a>,
     subjects: &Subjects<'_>,
 ) -> Option<&'a Logon<'a>> {
-    let subject = subjects.of_finding(finding);
-    let (accounts, hosts) = match subject {
-        Entity::User(_) => (vec![subject], subjects.targets(finding)),
-        _ => (subjects.acting_accounts(finding).collect(), vec![subject]),
+    let kinds = [TermKind::Origin, TermKind::Peer].into_iter();
+    let origins = kinds.flat_map(|kind| subjects.terms(finding, kind));
+    let uses_account_of = |logon: &Logon<'_>| {
+        let mut accounts = subjects.acting_accounts(finding).chain([subjects.of_finding(finding)]);
+        accounts.any(|account| logon.accounts.contains(&account))
     };
 
-    let until = finding.last_seen.plus_secs(LEAD_SECS);
-    accounts
-        .iter()
-        .chain(&hosts)
-        .filter_map(|entity| latest(sessions, entity, until))
-        .filter(|logon| finding.first_seen.since(logon.finding.last_seen) <= SESSION_SECS)
-        .filter(|logon| logon.explains(&accounts, &hosts))
+    origins
+        .filter_map(|origin| logon_near(index, &Entity::Host(Host::parse(origin)), finding))
+        // A mild logon claims no sessions, and an internal source may be a gateway.
+        .filter(|logon| logon.finding.severity >= Severity::Medium)
+        .filter(|logon| logon.is_external || uses_account_of(logon))
+        .filter(|logon| finding.is_untrusted() || !logon.finding.is_untrusted())
         .max_by_key(|logon| (logon.finding.first_seen, logon.finding.id))
 }
 
@@ -161,32 +137,18 @@ impl Intrusions {
             return Self::default();
         }
 
-        // `sources` finds a logon by the external address that made it. `sessions` finds it by its
-        // accounts and hosts, and omits mild logons, so that those claim no later activity.
         let mut intruders = BTreeMap::new();
-        let mut sources = LogonIndex::new();
-        let mut sessions = LogonIndex::new();
+        let mut index = LogonIndex::new();
         for logon in &logons {
             intruders.insert(logon.finding.id, logon.finding.entity.clone());
-            if logon.is_external {
-                sources.entry(&logon.finding.entity).or_default().push(logon);
-            }
-            if logon.finding.severity >= Severity::Medium {
-                for entity in logon.accounts.iter().chain(&logon.hosts) {
-                    sessions.entry(entity).or_default().push(logon);
-                }
-            }
+            index.entry(&logon.finding.entity).or_default().push(logon);
         }
 
-        // An external source's finding joins a logon of the same source within a day. Any other
-        // finding joins the session that may have caused it.
         for finding in findings {
             let logon = if super::is_external_source(finding, filings) {
-                latest(&sources, &finding.entity, finding.last_seen.plus_secs(SOURCE_SECS)).filter(
-                    |logon| finding.first_seen.since(logon.finding.last_seen) <= SOURCE_SECS,
-                )
+                logon_near(&index, &finding.entity, finding).filter(|logon| logon.is_external)
             } else {
-                session_of(finding, &sessions, subjects)
+                logon_of_session(finding, &index, subjects)
             };
             if let Some(logon) = logon {
                 intruders.entry(finding.id).or_insert_with(|| logon.finding.entity.clone());

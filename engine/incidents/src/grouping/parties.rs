@@ -7,7 +7,8 @@
 use super::connections::observations;
 use super::intrusions::logged_on_accounts;
 use super::subjects::{Subjects, target_hosts};
-use super::{ClassFamily, is_external_source, is_self_reported, named_victim};
+use super::{ClassFamily, Escalations, is_external_source, is_self_reported, named_victim};
+use crate::party_lists::MAX_PER_ROLE;
 use domain::activity::{Reach, Weight};
 use domain::entity::Entity;
 use domain::party::{PartyKind, Role};
@@ -19,11 +20,11 @@ use identity::{is_qualified_account, local_name};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The most parties of one role. An incident counts its further attackers as actors.
-const MAX_PER_ROLE: usize = 16;
-
 /// The most findings that a party lists as evidence, and the most aliases.
 const MAX_EVIDENCE: usize = 8;
+
+/// ATT&CK's Exploit Public-Facing Application, whose findings are about the client.
+const EXPLOIT_TECHNIQUE: &str = "T1190";
 
 /// A finding's statement about the role of one party.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,15 +41,21 @@ struct Claims<'a> {
     finding: &'a Finding,
     subjects: Subjects<'a>,
     is_significant: bool,
+    /// Whether it is part of an activity with a hostile match.
+    is_confirmed: bool,
     all: Vec<Claim>,
 }
 
-/// Returns the claims of a finding that has `severity` after escalation.
-pub(crate) fn claims(finding: &Finding, severity: Severity, subjects: Subjects<'_>) -> Vec<Claim> {
-    let is_significant = severity >= Severity::Medium
+pub(crate) fn claims(
+    finding: &Finding,
+    escalations: &Escalations,
+    subjects: Subjects<'_>,
+) -> Vec<Claim> {
+    let is_confirmed = escalations.connections.get(finding.id).is_some_and(|own| own.is_hostile);
+    let is_significant = escalations.severity(finding) >= Severity::Medium
         && finding.class != FindingClass::Anomaly
         && !finding.is_hypothesis();
-    let mut claims = Claims { finding, subjects, is_significant, all: Vec::new() };
+    let mut claims = Claims { finding, subjects, is_significant, is_confirmed, all: Vec::new() };
 
     match &finding.entity {
         Entity::Host(host) if is_external_source(finding, subjects.filings) => {
@@ -79,6 +86,15 @@ impl<'a> Claims<'a> {
 
     const fn is_probing(&self) -> bool {
         matches!(self.finding.class, FindingClass::Scan | FindingClass::BruteForce)
+    }
+
+    /// Returns whether the finding is about a client that attacks a server.
+    fn is_exploiting(&self) -> bool {
+        let mut techniques =
+            self.terms(TermKind::Technique).chain(self.finding.technique.as_deref());
+        self.finding.class == FindingClass::InitialAccess
+            && matches!(self.finding.entity, Entity::Host(Host::Ip(_)))
+            && techniques.any(|id| id == EXPLOIT_TECHNIQUE)
     }
 
     fn connects_to_attacker(&self) -> bool {
@@ -116,13 +132,15 @@ impl<'a> Claims<'a> {
             // The host has logged an attack whose source it does not know.
             true if is_self_reported(self.finding) && !self.has_logon() => Role::Target,
             true if !is_self_reported(self.finding) => self.own_role(Role::Attacker),
+            false if self.is_exploiting() => self.own_role(Role::Attacker),
             _ => self.own_role(Role::Victim),
         };
         if let Entity::Host(identity) = self.subjects.of_finding(self.finding) {
             self.add_known_host(role, &identity, host);
         }
 
-        if self.is_probing() || self.finding.class == FindingClass::LateralMovement {
+        let is_lateral = self.finding.class == FindingClass::LateralMovement;
+        if self.is_probing() || self.is_exploiting() || is_lateral {
             self.add_attacked_hosts();
             self.add_logged_on_accounts();
         }
@@ -135,7 +153,7 @@ impl<'a> Claims<'a> {
         }
 
         self.add_origins(TermKind::Origin);
-        self.add_execution_targets();
+        self.add_peers_of_hostile_activities();
         if !self.is_probing() {
             for name in self.terms(TermKind::Principal) {
                 self.add_account(Role::Compromised, name);
@@ -181,26 +199,48 @@ impl<'a> Claims<'a> {
             }
         }
 
-        // Flows, and the findings of earlier releases, do not say where a logon succeeded.
-        let is_only_target = target_hosts(self.finding).count() == 1;
-        let were_all_reached = reached.is_empty()
+        // Flows do not say where a logon succeeded, so only a single target is certain.
+        let is_only_target = target_hosts(self.finding).collect::<BTreeSet<_>>().len() == 1;
+        let was_reached = reached.is_empty()
             && self.is_significant
-            && (self.finding.class == FindingClass::LateralMovement
-                || (is_only_target && self.has_logon()));
-        self.add_targets(if were_all_reached { Role::Victim } else { Role::Target });
+            && is_only_target
+            && (self.finding.class == FindingClass::LateralMovement || self.has_logon());
+        self.add_targets(if was_reached { Role::Victim } else { Role::Target });
     }
 
-    /// Adds the hosts on which a hostile activity has run a program. Their logs may be missing.
-    fn add_execution_targets(&mut self) {
+    /// Adds the hosts from which a hostile activity came, on which it has run a program, and which
+    /// its tools have called. Their own logs may be missing.
+    fn add_peers_of_hostile_activities(&mut self) {
         let hostile: Vec<_> = observations(self.finding, self.subjects)
             .filter(|observation| observation.weight == Weight::Hostile)
             .filter_map(|observation| observation.activity)
             .collect();
-        for reach in self.terms(TermKind::Reach).filter_map(Reach::parse) {
-            if reach.is_execution && hostile.contains(&reach.activity) {
-                self.add_host(Role::Victim, &Host::parse(&reach.host));
+        if !hostile.is_empty() {
+            let origins = self.terms(TermKind::Origin).map(Host::parse);
+            for origin in origins.filter(|host| matches!(host, Host::Ip(_)) && !is_outside(host)) {
+                self.add_host(Role::Attacker, &origin);
             }
         }
+
+        let reaches = self.terms(TermKind::Reach).filter_map(Reach::parse);
+        for reach in reaches {
+            let host = Host::parse(&reach.host);
+            if reach.is_execution && hostile.contains(&reach.activity) {
+                self.add_host(Role::Victim, &host);
+            } else if !reach.is_execution && self.is_confirmed && self.is_foreign_server(&host) {
+                self.add_outsider(Role::Attacker, &host);
+            }
+        }
+    }
+
+    /// Returns whether a server belongs neither to the organization nor to the system's vendor.
+    fn is_foreign_server(&self, server: &Host) -> bool {
+        let Host::Name(name) = server else { return is_outside(server) };
+        let own_name = self.finding.entity.to_string().to_lowercase();
+        let own_domain = own_name.find('.').map(|dot| &own_name[dot..]);
+        is_outside(server)
+            && !server_names::is_vendor_service(name)
+            && own_domain.is_none_or(|domain| !name.to_lowercase().ends_with(domain))
     }
 
     fn add_targets(&mut self, role: Role) {
@@ -317,15 +357,17 @@ impl Candidate {
     }
 }
 
-/// Returns the parties of some findings, each given with its severity after escalation. They are
-/// ordered by role, and then by the severity and the events of their findings.
-pub(super) fn derive<'a>(
-    findings: impl Iterator<Item = (&'a Finding, Severity)>,
+/// Returns the parties of some findings, ordered by role, and then by the severity and the events
+/// of their findings.
+pub(super) fn derive(
+    findings: &[&Finding],
+    escalations: &Escalations,
     subjects: Subjects<'_>,
 ) -> Vec<Party> {
     let mut candidates = BTreeMap::<(PartyKind, Text), Candidate>::new();
-    for (finding, severity) in findings {
-        for claim in claims(finding, severity, subjects) {
+    for finding in findings {
+        let severity = escalations.severity(finding);
+        for claim in claims(finding, escalations, subjects) {
             let candidate =
                 candidates.entry((claim.kind, claim.identity.clone())).or_insert(Candidate {
                     role: claim.role,
@@ -377,26 +419,6 @@ fn drop_doubles(candidates: &mut BTreeMap<(PartyKind, Text), Candidate>) {
     for key in doubles {
         candidates.remove(&key);
     }
-}
-
-/// Adds the parties of another group of findings.
-pub(crate) fn merge(parties: &mut Vec<Party>, others: Vec<Party>) {
-    for other in others {
-        let is_same = |party: &&mut Party| party.kind == other.kind && party.is_named(&other.name);
-        match parties.iter_mut().find(is_same) {
-            Some(party) if party.role.combined_with(other.role) != party.role => *party = other,
-            Some(_) => {}
-            None => parties.push(other),
-        }
-    }
-
-    parties.sort_by_key(|party| (party.role, party.kind));
-    let mut counts = BTreeMap::<Role, usize>::new();
-    parties.retain(|party| {
-        let count = counts.entry(party.role).or_default();
-        *count += 1;
-        *count <= MAX_PER_ROLE
-    });
 }
 
 #[cfg(test)]

@@ -41,7 +41,9 @@ pub(super) fn advice(
     let significant: Vec<&Finding> =
         leaders.iter().copied().filter(|finding| is_significant(finding)).collect();
     let is_proven = has_hostile_logon && !significant.is_empty();
-    let is_serious = significant.iter().any(|finding| finding.severity >= Severity::High);
+    let has = |class| significant.iter().any(|finding| finding.class == class);
+    let has_spread = has(FindingClass::CommandAndControl) && has(FindingClass::LateralMovement);
+    let is_serious = has_spread || significant.iter().any(|own| own.severity >= Severity::High);
     let is_corroborated =
         (significant.len() > 1 || worst_step.is_some()) && is_serious && is_internal(main);
 

@@ -259,7 +259,7 @@ impl RiskIndex {
         for account in subjects.compromised_accounts(finding) {
             self.add_own(account, contribution(1.0));
         }
-        for claim in claims(finding, severity, *subjects) {
+        for claim in claims(finding, escalations, *subjects) {
             if (claim.role, claim.kind) == (Role::Victim, PartyKind::Host) {
                 self.add_own(Entity::Host(Host::parse(&claim.identity)), contribution(1.0));
             }

@@ -1,6 +1,6 @@
 //! The addresses, domains and files of an intrusion, to search for on other hosts.
 
-use activities::is_system_path;
+use activities::{is_system_path, url_hosts};
 use domain::Host;
 use domain::activity::Action;
 use domain::timeline::Step;
@@ -31,15 +31,6 @@ fn add(values: &mut Vec<String>, value: &str) {
     if values.len() < MAX_VALUES && !values.iter().any(|own| own.eq_ignore_ascii_case(value)) {
         values.push(value.to_owned());
     }
-}
-
-/// Returns the servers of the URLs in a command.
-pub(super) fn url_hosts(command: &str) -> impl Iterator<Item = &str> {
-    let is_part = |c: char| c.is_ascii_alphanumeric() || "-._:@".contains(c);
-    command.split("://").skip(1).filter_map(move |rest| {
-        let authority = rest.split(|c| !is_part(c)).next()?;
-        authority.rsplit('@').next()?.split(':').next()
-    })
 }
 
 /// Any program may cause requests to the system's vendor, as when it checks a certificate.

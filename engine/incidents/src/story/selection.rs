@@ -2,6 +2,7 @@
 
 use super::Line;
 use super::tree::Tree;
+use crate::investigation::StepKind;
 use domain::Severity;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,6 +20,8 @@ enum Importance {
     Minor,
     /// The first match of another rule, a new use of a severe one, or the first use of a server.
     Main,
+    /// The way in, and the first step of each kind that does lasting harm.
+    Essential,
 }
 
 /// The content of the lines so far.
@@ -27,15 +30,39 @@ struct History<'l> {
     texts: BTreeSet<&'l str>,
     uses: BTreeMap<&'l str, usize>,
     servers: BTreeSet<&'l str>,
+    found: BTreeMap<StepKind, usize>,
 }
 
 impl<'l> History<'l> {
     fn add(&mut self, line: &'l Line<'_>) -> Importance {
+        let found = line.found.map(|found| self.add_found(found.kind));
+        match (found, line.cause) {
+            (Some(found), None) if line.step.trace.is_none() => found,
+            _ => self.add_text(line).max(found.unwrap_or(Importance::Repetition)),
+        }
+    }
+
+    fn add_found(&mut self, kind: StepKind) -> Importance {
+        use StepKind::{Addition, Download, Logon, Look, Transfer};
+
+        let count = self.found.entry(kind).or_default();
+        *count += 1;
+        match (kind, *count) {
+            (Logon | Download | Transfer | Addition, 1) => Importance::Essential,
+            (Logon | Download | Transfer | Addition, ..=MAX_MAIN_USES) => Importance::Main,
+            (Look, ..=MAX_MAIN_USES) => Importance::Detail,
+            (Look, _) => Importance::Repetition,
+            (_, ..=MAX_MAIN_USES) => Importance::Minor,
+            _ => Importance::Detail,
+        }
+    }
+
+    fn add_text(&mut self, line: &'l Line<'_>) -> Importance {
         if !self.texts.insert(&line.text) {
             return Importance::Repetition;
         }
         let servers = self.servers.len();
-        self.servers.extend(super::indicators::url_hosts(&line.text));
+        self.servers.extend(activities::url_hosts(&line.text));
         let uses = line.cause.map(|cause| {
             let count = self.uses.entry(&cause.title).or_default();
             *count += 1;
@@ -61,7 +88,11 @@ pub(super) fn select(trees: &mut [Tree<'_>], limit: usize) -> usize {
         lines.sort_by_key(|(_, line)| line.time);
         for (index, line) in lines {
             // The first step in each place shows how the attacker got there.
-            let importance = if index == 0 { Importance::Main } else { Importance::Repetition };
+            let importance = match (position, index) {
+                (0, 0) => Importance::Essential,
+                (_, 0) => Importance::Main,
+                _ => Importance::Repetition,
+            };
             let rank = (importance.max(history.add(line)), line.severity(), line.notes.len());
             candidates.push((Reverse(rank), line.time, position, index));
         }

@@ -1,5 +1,5 @@
 use super::*;
-use domain::activity::{Action, Trace};
+use domain::activity::{Action, ActivityId, Trace};
 use domain::timeline::Parties;
 
 /// Returns the start of process number `process` in the confirmed activity 1.
@@ -46,7 +46,7 @@ fn each_command_appears_once_below_its_parent() {
         command(5, 1, "whoami.exe"),
     ];
 
-    let story = Story::new(&steps, 10).unwrap();
+    let story = Story::new(&steps, None, 10).unwrap();
     let [thread] = &story.threads[..] else { panic!("{story:?}") };
     assert_eq!(thread.heading, "ws1, as ann");
     let expected = [(0, r"C:\Temp\dwm.exe"), (1, "net user up /add"), (1, "whoami.exe")];
@@ -60,7 +60,7 @@ fn long_story_keeps_the_matches_and_their_ancestors() {
     steps.extend((2..100).map(|number| command(number, 1, &format!("ping.exe {number}"))));
     steps.push(matching("Password theft", command(100, 99, "m.exe sekurlsa")));
 
-    let story = Story::new(&steps, 3).unwrap();
+    let story = Story::new(&steps, None, 3).unwrap();
     let expected = [(0, "dwm.exe"), (1, "ping.exe 99"), (2, "m.exe sekurlsa")];
     assert_eq!(outline(&story.threads[0].lines), expected);
     assert_eq!(story.omitted, 97);
@@ -75,7 +75,7 @@ fn rule_about_an_implant_does_not_hide_what_its_commands_do() {
     }
     steps.push(matching("New account", command(9, 5, "net user up /add")));
 
-    let story = Story::new(&steps, 10).unwrap();
+    let story = Story::new(&steps, None, 10).unwrap();
     let rules: Vec<_> = story.lines().map(|line| line.cause.and_then(Cause::rule)).collect();
     assert_eq!(rules, [None, Some("Implant's shell"), None, None, Some("New account")]);
 }
@@ -87,7 +87,7 @@ fn parent_whose_start_is_not_logged_is_the_root() {
     });
     let steps = [first, command(3, 1, "hostname.exe")];
 
-    let story = Story::new(&steps, 10).unwrap();
+    let story = Story::new(&steps, None, 10).unwrap();
     let expected = [(0, "m.exe"), (1, "whoami.exe"), (1, "hostname.exe")];
     assert_eq!(outline(&story.threads[0].lines), expected);
 }
@@ -98,10 +98,10 @@ fn unconnected_match_stands_apart_and_is_no_story_by_itself() {
         trace.activity = ActivityId(2);
         trace.is_confirmed = false;
     });
-    assert_eq!(Story::new([&lone], 10), None);
+    assert_eq!(Story::new([&lone], None, 10), None);
 
     let steps = [matching("Password theft", command(1, 0, "m.exe")), lone];
-    assert_eq!(outline(&Story::new(&steps, 10).unwrap().apart), [(0, "schtasks.exe")]);
+    assert_eq!(outline(&Story::new(&steps, None, 10).unwrap().apart), [(0, "schtasks.exe")]);
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn guesses_of_the_attacker_who_logged_on_begin_the_story() {
         from("45.0.0.9", command(1, 0, "bash")),
     ];
 
-    let story = Story::new(&steps, 10).unwrap();
+    let story = Story::new(&steps, None, 10).unwrap();
     assert_eq!(outline(&story.threads[0].lines), [(0, "Own guess"), (0, "bash")]);
     assert_eq!(outline(&story.apart), [(0, "Other guess")]);
 }
@@ -136,7 +136,7 @@ fn indicators_leave_out_system_programs_and_ordinary_servers() {
         connection("10.0.0.7:4444"),
     ];
 
-    let Indicators { addresses, domains, files } = Story::new(&steps, 10).unwrap().indicators;
+    let Indicators { addresses, domains, files } = Story::new(&steps, None, 10).unwrap().indicators;
     assert_eq!(addresses, ["45.0.0.9", "10.0.0.7"]);
     assert_eq!(domains, ["updates.example.net"]);
     assert_eq!(files, [r"C:\Temp\dwm.exe"]);

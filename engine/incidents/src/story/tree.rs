@@ -1,9 +1,10 @@
 //! Arranges the steps of a thread as trees of processes.
 
-use super::{Line, acting_person};
+use super::{FoundSteps, Line, acting_person};
 use domain::activity::{Action, Trace};
 use domain::event::file_name;
-use domain::timeline::{Cause, Step};
+use domain::timeline::{Cause, Parties, Step};
+use formatting::{number, time};
 use identity::local_name;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,6 +18,10 @@ const MAX_DEPTH: usize = 6;
 
 /// The number of one process's children from which a rule that matches all of them is about it.
 const MIN_INHERITING_CHILDREN: usize = 4;
+
+/// A repetition is worth a note if it lasts this long, or is this frequent.
+const MIN_REPETITION_SECS: f64 = 60.0;
+const MIN_QUICK_REPETITIONS: u64 = 10;
 
 struct Node<'a> {
     line: Line<'a>,
@@ -67,14 +72,14 @@ fn repeats_parent(child: &Action, parent: &Action) -> bool {
 
 impl<'a> Tree<'a> {
     /// Builds the tree of `steps`, which are in order of time.
-    pub(super) fn new(steps: &[&'a Step]) -> Self {
+    pub(super) fn new(steps: &[&'a Step], found: &FoundSteps<'a>) -> Self {
         static NO_TRACE: LazyLock<Trace> = LazyLock::new(Trace::default);
         let traced = steps.iter().map(|&step| (step, step.trace.as_deref().unwrap_or(&NO_TRACE)));
         let (mut starts, others): (Vec<_>, Vec<_>) =
             traced.partition(|(step, _)| step.command().is_some());
 
         let first = |name: fn(&'a Step) -> &'a str| {
-            let traced = steps.iter().filter(|step| step.trace.is_some());
+            let traced = steps.iter().filter(|own| own.trace.is_some() || found.of(own).is_some());
             traced.map(|step| name(step)).find(|own| !own.is_empty()).unwrap_or("")
         };
         let account = first(acting_person);
@@ -93,7 +98,32 @@ impl<'a> Tree<'a> {
             tree.add_action(step, trace);
         }
         tree.choose_causes();
+        tree.add_search_notes(found);
         tree
+    }
+
+    /// Notes beside each line how often a search has found the same, and marks the first step from
+    /// each source that is no known attacker.
+    fn add_search_notes(&mut self, found: &FoundSteps<'a>) {
+        let mut doubtful_sources = BTreeSet::new();
+        for Node { line, step, .. } in &mut self.nodes {
+            line.found = found.of(step);
+            let Some(found) = line.found else { continue };
+
+            let lasts = found.last.since(found.first.time) >= MIN_REPETITION_SECS;
+            if found.count >= MIN_QUICK_REPETITIONS || lasts {
+                line.notes.push(format!(
+                    "{} times until {}",
+                    number(found.count),
+                    time(found.last)
+                ));
+            }
+            let Parties { account, source, .. } = &step.parties;
+            let is_doubtful = !found.is_certain && line.cause.is_none() && !account.is_empty();
+            if is_doubtful && !source.is_empty() && doubtful_sources.insert(source) {
+                line.notes.push("new source, may be the owner".into());
+            }
+        }
     }
 
     pub(super) fn lines(&self) -> impl Iterator<Item = &Line<'a>> {
@@ -139,7 +169,11 @@ impl<'a> Tree<'a> {
     /// Adds a line for a parent whose start is not in the log.
     fn add_unlogged_parent(&mut self, step: &'a Step, trace: &'a Trace) -> Option<usize> {
         let (process, command) = trace.parent.zip(trace.unlogged_parent.as_deref())?;
-        let notes = vec!["its start is not in the log".to_owned()];
+        let mut notes = vec!["its start is not in the log".to_owned()];
+        let account = acting_person(step);
+        if !account.is_empty() && local_name(account) != local_name(self.account) {
+            notes.push(format!("as {account}"));
+        }
         let line = Line { text: command.into(), cause: None, notes, ..Line::new(step) };
 
         self.nodes.push(Node { line, step, causes: Vec::new(), parent: None, is_shown: false });
@@ -200,7 +234,8 @@ impl<'a> Tree<'a> {
     fn push(&mut self, step: &'a Step, trace: &Trace, parent: Option<usize>) -> usize {
         let mut line = Line::new(step);
         let is_start = step.command().is_some();
-        let is_call = step.parties.host.is_empty() && step.trace.is_some();
+        let is_call =
+            step.parties.host.is_empty() && (step.trace.is_some() || step.cause.is_related());
         if is_start {
             line.notes.extend(trace.link.map(|link| link.reason().to_owned()));
         } else if is_call && !self.source.is_empty() {

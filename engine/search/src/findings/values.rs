@@ -90,7 +90,7 @@ impl<'a> Values<'a> {
                 (PartyKind::Account, _) => &[Field::User],
                 (PartyKind::Domain, _) => &[Field::Domain],
                 (PartyKind::Address, Role::Attacker) => &[Field::Source],
-                (PartyKind::Address | PartyKind::Key, _) => &[],
+                (PartyKind::Address | PartyKind::Key | PartyKind::Credential, _) => &[],
             };
             for name in party.names() {
                 values.add(fields, name.as_str(), name.parse().ok());

@@ -152,11 +152,12 @@ impl FindingSource {
 
     /// Fetches the evidence of an incident's most severe findings, and adds their techniques to it.
     pub async fn with_evidence(&self, mut incident: Incident) -> Result<IncidentEvidence, Error> {
+        let id = incident.id.parse().map_err(|_| Error::Unexpected(incident.id.to_string()))?;
         // Fetch concurrently, so that an unreachable node costs only one timeout.
         let detailed = incident.findings.iter().take(MAX_DETAILED_FINDINGS);
         let (responses, attack) = tokio::join!(
             join_all(detailed.map(|id| self.examples(*id))),
-            self.attack_steps(&incident.findings),
+            self.attack_steps(id, &incident.findings),
         );
 
         let mut examples = Vec::new();
@@ -169,6 +170,7 @@ impl FindingSource {
             incident,
             examples,
             steps: attack.steps,
+            investigation: attack.investigation,
             missing_nodes: attack.missing,
         })
     }

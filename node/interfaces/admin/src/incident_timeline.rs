@@ -8,11 +8,15 @@ use super::{Error, FindingSource, NodeClient};
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Timestamp};
 use formatting::{list, number};
+use host::clock::wall;
 use incident_service::limits::{MAX_STEPS, MAX_TIMELINE_FINDINGS, TIMELINE_PAGE_BYTES};
+use incident_service::local;
 use incidents::IncidentId;
+use incidents::investigation::Investigation;
 use report::timeline_file::TimelineFormat;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::sync::Arc;
 use tokio::time::timeout;
 
 /// An export in progress, which holds one page of each node at a time.
@@ -36,18 +40,25 @@ pub struct TimelineExport {
 #[derive(Default)]
 pub struct AttackSteps {
     pub steps: Vec<Step>,
+    pub investigation: Option<Arc<Investigation>>,
     /// The nodes that did not respond.
     pub missing: Vec<String>,
 }
 
 impl FindingSource {
-    /// Collects the steps of these findings from all nodes that respond.
-    pub async fn attack_steps(&self, findings: &[FindingId]) -> Result<AttackSteps, Error> {
-        let cluster = match self {
-            Self::Cluster { cluster, .. } => cluster,
+    /// Collects the steps of an incident's `findings` from all nodes that respond, and its
+    /// investigation.
+    pub async fn attack_steps(
+        &self,
+        id: IncidentId,
+        findings: &[FindingId],
+    ) -> Result<AttackSteps, Error> {
+        let (cluster, own_node) = match self {
+            Self::Cluster { cluster, node, .. } => (cluster, node),
             Self::Local(store) => {
-                let steps = incident_service::local::steps(&store.view()?, findings)?;
-                return Ok(AttackSteps { steps, missing: Vec::new() });
+                let steps = local::steps(&store.view()?, findings)?;
+                let investigation = local::snapshot(store, wall())?.list.investigation(id);
+                return Ok(AttackSteps { steps, investigation, missing: Vec::new() });
             }
         };
         let fetch = |node: NodeClient| {
@@ -58,7 +69,13 @@ impl FindingSource {
             }
         };
 
-        let mut all = AttackSteps::default();
+        // A node of the previous release has no investigations, and declines the request.
+        let investigation = match own_node.incidents().investigation(id).await.map_err(Error::from)
+        {
+            Err(Error::Declined(_) | Error::Unexpected(_)) => None,
+            investigation => investigation?,
+        };
+        let mut all = AttackSteps { investigation, ..AttackSteps::default() };
         for (name, response) in cluster.broadcast(fetch).await? {
             match response {
                 Ok(steps) => all.steps.extend(steps),

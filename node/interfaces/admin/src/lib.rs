@@ -25,6 +25,7 @@ mod forecasts;
 mod health;
 mod hours;
 pub mod identity_service;
+mod incident_case;
 mod incident_output;
 mod incident_records;
 pub mod incident_timeline;

@@ -11,7 +11,8 @@ use admin::{HistoryEntry, IncidentSelection, IncidentView};
 use axum::extract::{Path, Query};
 use axum::http::HeaderMap;
 use axum::http::StatusCode;
-use axum::response::{AppendHeaders, IntoResponse};
+use axum::http::header::CONTENT_DISPOSITION;
+use axum::response::{AppendHeaders, Html, IntoResponse};
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::{Permission, Resource};
@@ -19,6 +20,7 @@ use domain::{FindingId, Text};
 use incidents::{
     Action, Annotation, ClosingReason, CommentId, IncidentId, IncidentList, IncidentRecord, Update,
 };
+use report::story_views::{AnswerView, StepView, StoryView};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
@@ -39,6 +41,7 @@ pub fn routes() -> OpenApiRouter<Arc<ApiState>> {
         .routes(routes!(pins::pin_event))
         .routes(routes!(pins::unpin_event))
         .routes(routes!(super::incident_timeline::incident_timeline))
+        .routes(routes!(case_report))
 }
 
 /// An incident with its history.
@@ -48,6 +51,15 @@ struct IncidentDetails {
     incident: IncidentView,
     /// The changes and comments, oldest first.
     history: Vec<HistoryEntry>,
+    /// The answers about an intrusion. Only `GET` has this and the next two.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    answers: Option<Vec<AnswerView>>,
+    /// The most significant steps, by place and then by time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    story: Option<Vec<StepView>>,
+    /// The reasons why steps may be missing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    search_gaps: Option<Vec<String>>,
 }
 
 /// A comment that was added or edited.
@@ -72,7 +84,13 @@ impl ApiState {
     async fn incident_details(&self, id: IncidentId) -> Result<Json<IncidentDetails>, Problem> {
         let incident = IncidentView::from(&self.incident(id).await?);
         let history = self.findings.incident_history(id).await?.iter().map(Into::into).collect();
-        Ok(Json(IncidentDetails { incident, history }))
+        Ok(Json(IncidentDetails {
+            incident,
+            history,
+            answers: None,
+            story: None,
+            search_gaps: None,
+        }))
     }
 
     /// Carries out an action, and returns the ID of the comment that it wrote, if any.
@@ -155,7 +173,7 @@ async fn incidents(
 /// Show an incident
 ///
 /// Every ID that the incident has had resolves to it. `history` holds its changes and comments,
-/// oldest first.
+/// oldest first. `answers` and `story` describe an intrusion.
 #[utoipa::path(
     get,
     path = "/api/v1/incidents/{id}",
@@ -168,7 +186,36 @@ async fn incident(
     api: SharedState,
     Path(id): Path<IncidentId>,
 ) -> Result<Json<IncidentDetails>, Problem> {
-    api.incident_details(id).await
+    let StoryView { answers, story, search_gaps } =
+        api.findings.story(&api.incident(id).await?).await?;
+    let Json(details) = api.incident_details(id).await?;
+    Ok(Json(IncidentDetails {
+        answers: Some(answers),
+        story: Some(story),
+        search_gaps: Some(search_gaps),
+        ..details
+    }))
+}
+
+/// Export a case report
+///
+/// Returns one HTML file with the answers, the story, the comments, the conclusion, the responses
+/// and the hashes of the evidence.
+#[utoipa::path(
+    get,
+    path = "/api/v1/incidents/{id}/report",
+    tag = "findings",
+    params(("id" = String, Path, description = "The incident ID.")),
+    responses((status = 200, description = "The report.", content((String = "text/html")))),
+    extensions(("x-permission" = json!("events:search"))),
+)]
+async fn case_report(
+    api: SharedState,
+    Path(id): Path<IncidentId>,
+) -> Result<impl IntoResponse, Problem> {
+    let page = api.findings.case(id).await?.page();
+    let file = format!("attachment; filename=\"{id}.html\"");
+    Ok(([(CONTENT_DISPOSITION, file)], Html(page)))
 }
 
 /// Full finding IDs.

@@ -81,7 +81,8 @@ pub(crate) const TOOLS: &[Tool] = &[
     tool(
         "get_incident",
         Route::Get("/api/v1/incidents/{id}"),
-        "Returns an incident with its findings, comments and history.",
+        "Returns an incident with its findings, comments and history. `answers` says how the \
+         intruder got in, and what they reached, took and left behind. `story` has their steps.",
         &[INCIDENT],
     ),
     tool(

@@ -7,6 +7,7 @@
 
 pub mod accounts;
 pub mod attack_picture;
+pub mod case;
 pub mod controls;
 pub mod digest;
 mod document;
@@ -19,6 +20,7 @@ pub mod graphics;
 mod html;
 pub mod model;
 pub mod story;
+pub mod story_views;
 pub mod summary;
 pub mod terminal;
 pub mod timeline;

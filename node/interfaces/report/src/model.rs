@@ -4,7 +4,7 @@ pub use actors::detection::findings::Latency;
 use actors::losses::Loss;
 use data_quality::QualityIssue;
 use detection::tally::{AccountRisk, NewDevice};
-use domain::timeline::{Match, Outline, Step};
+use domain::timeline::{Outline, Step};
 use domain::verdict::Absence;
 use domain::{
     DetectorKind, EventClass, Example, Finding, FindingId, Incident, IntakeCounts, Severity, Text,
@@ -12,13 +12,15 @@ use domain::{
 };
 use forecast::Outlook;
 use host::DatagramStats;
-use incidents::story::is_outside_address;
+use incidents::investigation::Investigation;
+use incidents::story::{Answer, Story};
 use models::drift::DriftStatus;
 use pipeline::adapters::examples::ExampleStore;
 use pipeline::missing_fields::MissingField;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::sync::Arc;
 
 domain::status_enum! {
     /// The log format of a source. Formats that reports treat alike are all `Other`.
@@ -328,8 +330,10 @@ pub struct RunReport {
     pub incidents: Vec<Incident>,
     /// Replayable example verdicts for each finding.
     pub examples: ExampleStore,
-    /// The steps of the findings in activities and, for the pictures of the HTML page, of all.
+    /// The steps of each finding.
     pub outlines: BTreeMap<FindingId, Outline>,
+    /// The investigations, by the ID of their incident.
+    pub investigations: BTreeMap<Text, Arc<Investigation>>,
     /// Total and flagged events over event time.
     pub timeline: Vec<TimelineBucket>,
     /// Forecasts for the days after the last event. Requires at least two days of input.
@@ -367,46 +371,38 @@ pub struct IncidentEvidence {
     pub incident: Incident,
     pub examples: Vec<Example>,
     pub steps: Vec<Step>,
+    pub investigation: Option<Arc<Investigation>>,
     /// The nodes that did not respond, whose events are missing.
     pub missing_nodes: Vec<String>,
 }
 
-impl RunReport {
-    /// Returns an incident's evidence. The examples supply the steps that are in no activity, so
-    /// that the result is the same with and without the outlines for pictures.
-    pub fn evidence(&self, incident: &Incident) -> IncidentEvidence {
-        let examples = self.examples.get_all(&incident.findings);
-        let outlines = incident.findings.iter().filter_map(|id| self.outlines.get(id));
-        let traced =
-            outlines.flat_map(|outline| &outline.steps).filter(|step| step.trace.is_some());
-        let mut steps: Vec<Step> = traced.cloned().collect();
-
-        let mut traces = steps.iter().filter_map(|step| step.trace.as_ref());
-        if traces.any(|trace| trace.is_confirmed) {
-            let mut others = self.example_steps(incident);
-            others.retain(|other| steps.iter().all(|step| step.cause.title != other.cause.title));
-            steps.extend(others);
-        }
-        IncidentEvidence { incident: incident.clone(), examples, steps, missing_nodes: Vec::new() }
+impl IncidentEvidence {
+    /// Tells the story in about `limit` lines, if there is one.
+    pub fn story(&self, limit: usize) -> Option<Story<'_>> {
+        Story::new(&self.steps, self.investigation.as_deref(), limit)
     }
 
-    /// Returns the steps in the examples of an incident's findings.
-    fn example_steps(&self, incident: &Incident) -> Vec<Step> {
-        let members: BTreeSet<&FindingId> = incident.findings.iter().collect();
-        let mut steps = Vec::new();
-        for finding in self.findings.iter().filter(|finding| members.contains(&finding.id)) {
-            let mut outline = Outline::default();
-            for example in self.examples.get_all(&[finding.id]) {
-                let mut matched = Match::from_example(finding, example);
-                // An outside address is not the place of its events, but their source.
-                if is_outside_address(&matched.parties.host) {
-                    matched.parties.source = std::mem::take(&mut matched.parties.host);
-                }
-                outline.add(&matched);
-            }
-            steps.extend(outline.steps);
+    /// Returns the answers of the whole story, or none if there is no story.
+    pub fn answers(&self) -> Vec<Answer<'_>> {
+        self.story(usize::MAX).map(|story| story.answers(&self.incident)).unwrap_or_default()
+    }
+
+    /// Returns the reasons why the searches about the incident were incomplete.
+    pub fn gaps(&self) -> &[String] {
+        self.investigation.as_ref().map_or(&[], |investigation| &investigation.gaps)
+    }
+}
+
+impl RunReport {
+    pub fn evidence(&self, incident: &Incident) -> IncidentEvidence {
+        let outlines = incident.findings.iter().filter_map(|id| self.outlines.get(id));
+        IncidentEvidence {
+            incident: incident.clone(),
+            examples: self.examples.get_all(&incident.findings),
+            steps: outlines.flat_map(|outline| &outline.steps).cloned().collect(),
+            investigation: self.investigations.get(&incident.id).cloned(),
+            missing_nodes: Vec::new(),
         }
-        steps
     }
 
     /// Returns the record counts summed over all sources.

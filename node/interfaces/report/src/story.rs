@@ -4,9 +4,11 @@ use crate::timeline::time_json;
 use domain::Timestamp;
 use domain::timeline::Step;
 use formatting::{plural, severity_key, time, visible};
-use incidents::story::{Line, Story};
+use incidents::investigation::{FoundStep, Investigation};
+use incidents::story::{Answer, FoundSteps, Line, Question, Story};
 use maud::{Html, html};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 /// The lines of a story on a page.
 pub const MAX_PAGE_LINES: usize = 80;
@@ -37,7 +39,36 @@ impl Calendar {
 /// Describes the lines that a story has no room for.
 pub(crate) fn omission(story: &Story<'_>) -> Option<String> {
     let count = plural(story.omitted as u64, "less important step", "less important steps");
-    (story.omitted > 0).then(|| format!("The exported timeline also has {count}."))
+    (story.omitted > 0).then(|| format!("Left out: {count}."))
+}
+
+/// Says that an investigation may lack steps, and why.
+pub fn incompleteness(gaps: &[String]) -> Option<String> {
+    (!gaps.is_empty()).then(|| format!("The search was incomplete: {}.", visible(&gaps.join("; "))))
+}
+
+/// Renders the answers about an intrusion. `link` gives the page of the events of a step.
+pub fn answers_html(answers: &[Answer<'_>], link: &dyn Fn(&Line<'_>) -> Option<String>) -> Html {
+    html! {
+        dl.answers {
+            @for Answer { question, text, lines } in answers {
+                dt { (question.heading()) }
+                dd {
+                    @if *question == Question::Actions {
+                        ol { @for step in text.split_inclusive(". ") { li { (step) } } }
+                    } @else if !text.is_empty() {
+                        p { (visible(text)) }
+                    }
+                    @for line in lines {
+                        p {
+                            a href=[link(line)] { time { (time(line.time)) } } " "
+                            code { (visible(&line.step.summary)) }
+                        }
+                    }
+                }
+            }
+        }
+    }
 }
 
 fn lines_html(lines: &[Line<'_>]) -> Html {
@@ -95,9 +126,10 @@ pub fn story_html(story: &Story<'_>, link: &dyn Fn(&str) -> Option<String>) -> H
     }
 }
 
-fn step_json(step: &Step) -> Value {
+fn step_json(step: &Step, found: Option<&FoundStep>) -> Value {
     let Step { time, parties, cause, summary, trace, record } = step;
     let trace = trace.as_deref();
+    let record = found.map_or(record, |found| &found.first.record);
     let hex = |id: u64| format!("{id:016x}");
     let entity = [&parties.host, &parties.account].into_iter().find(|name| !name.is_empty());
 
@@ -111,6 +143,9 @@ fn step_json(step: &Step) -> Value {
         "process": trace.and_then(|trace| trace.process).map(hex),
         "parent": trace.and_then(|trace| trace.parent).map(hex),
         "command": step.command(),
+        "kind": found.map(|found| found.kind.name()),
+        "count": found.map(|found| found.count),
+        "last": found.map(|found| time_json(found.last)),
         "raw": Some(record).filter(|record| !record.is_empty()),
     });
     if let Some(members) = value.as_object_mut() {
@@ -119,12 +154,21 @@ fn step_json(step: &Step) -> Value {
     value
 }
 
-/// Returns the steps in order of time. If there are too many, the matches take precedence, and then
-/// the commands.
-pub(crate) fn steps_json(steps: &[Step]) -> Value {
+/// Returns the steps in order of time. If there are too many, the matches take precedence, then the
+/// commands and what searches have found. Repeated matches without a known cause come last.
+pub(crate) fn steps_json(steps: &[Step], investigation: Option<&Investigation>) -> Value {
+    let found = FoundSteps::new(investigation);
     let mut steps: Vec<&Step> = steps.iter().collect();
-    steps.sort_by_key(|step| (step.cause.is_related(), step.command().is_none(), step.time));
+    steps.extend(found.besides(&steps));
+    steps.sort_by_key(|step| (step.time, &step.summary, &step.cause.title));
+
+    let mut rules = BTreeSet::new();
+    steps.sort_by_cached_key(|&step| {
+        let is_found = found.of(step).is_some();
+        let is_repeated = !rules.insert(&step.cause.title) && step.trace.is_none() && !is_found;
+        (is_repeated, step.cause.is_related(), step.command().is_none() && !is_found)
+    });
     steps.truncate(MAX_JSON_STEPS);
     steps.sort_by_key(|step| (step.time, &step.summary, &step.cause.title));
-    steps.into_iter().map(step_json).collect()
+    steps.into_iter().map(|step| step_json(step, found.of(step))).collect()
 }

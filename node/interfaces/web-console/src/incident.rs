@@ -207,7 +207,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let detailed = case.detailed();
     let (loaded, steps, history, respond) = tokio::join!(
         join_all(detailed.iter().take(MAX_DETAILED_FINDINGS).map(|record| api.examples(record))),
-        api.attack_steps(case.incident.id, &detailed),
+        api.attack_steps(case.incident.id, &detailed, snapshot.records.version),
         api.incident_history(case.incident.id, snapshot.records.version),
         respond_panel(api, &case, detailed.first().copied()),
     );
@@ -262,8 +262,9 @@ fn main_column(
         return vec![pins, history];
     }
 
-    let attack = story::intrusion(case, steps).unwrap_or_else(|| picture::render(case, steps));
-    let mut panels = vec![attack, pins, lead, history];
+    let mut panels =
+        story::intrusion(case, steps).unwrap_or_else(|| vec![picture::render(case, steps)]);
+    panels.extend([pins, lead, history]);
     // A finding's page lists every rule, whereas each step of the attack shows only one.
     panels.extend(case.opened.map(|_| story::rules(case, evidence)));
     panels.extend([story::raw(case, evidence), context::findings(case)]);

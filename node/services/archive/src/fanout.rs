@@ -18,9 +18,10 @@ use platform::task::spawn_blocking;
 use rules::RuleSet;
 use search::{
     Backtest, BacktestReport, BacktestRequest, Collector, Coverage, Filter, Gap, Goal, Query,
-    Search, SearchRequest, SearchResponse, TimeRange,
+    Search, SearchRequest, SearchResponse, StoredRow, TimeRange,
 };
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
@@ -29,8 +30,8 @@ use tokio::time::{sleep, timeout};
 const DEFAULT_TIMEOUT_SECS: u64 = 30;
 const MAX_TIMEOUT_SECS: u64 = 3_600;
 
-/// The events that a backtest fetches at once.
-const BACKTEST_PAGE: usize = 10_000;
+/// The events that a backtest or an investigation fetches at once.
+const PAGE_EVENTS: usize = 10_000;
 
 /// The time in which a node that has just come back can answer, although it still counts as failed.
 const GRACE_PERIOD: Duration = Duration::from_secs(1);
@@ -40,6 +41,9 @@ const LIVENESS_INTERVAL: Duration = Duration::from_millis(100);
 const UNREACHABLE: &str = "the node is unreachable";
 
 type Result<T> = std::result::Result<T, String>;
+
+/// Consumes a page of rows, on a blocking thread.
+type Feed<T> = fn(&mut T, Vec<StoredRow>) -> ControlFlow<()>;
 
 /// The segments that each node scans.
 #[derive(Default)]
@@ -143,38 +147,69 @@ impl Archive {
             .map_err(|error| error.to_string())
     }
 
-    /// Pages through the events that the subject needs, in order of time.
+    /// Runs the subject on the events that it needs, in order of time.
     pub async fn backtest(self: &Arc<Self>, request: BacktestRequest) -> Result<BacktestReport> {
         let BacktestRequest { subject, since, until, timeout_secs } = request;
         let deadline = self.deadline(timeout_secs);
         let now = self.deps.clock.wall();
         let range = TimeRange::parse(since.as_deref(), until.as_deref(), now)
             .map_err(|error| error.to_string())?;
-        let mut backtest = Backtest::new(&subject, &self.deps.rules.current())
+        let backtest = Backtest::new(&subject, &self.deps.rules.current())
             .map_err(|error| error.to_string())?;
 
-        let mut plan = self.plan(range).await;
         let selection = Selection::Backtest(subject);
-        let mut goal = Goal::page(range, BACKTEST_PAGE);
+        let feed = |backtest: &mut Backtest, rows: Vec<StoredRow>| {
+            backtest.feed(rows);
+            ControlFlow::Continue(())
+        };
+        let (backtest, gaps) = self.read_pages(&selection, range, deadline, backtest, feed).await?;
+        Ok(backtest.finish(gaps))
+    }
+
+    /// Passes the rows that match a query in its canonical spelling to `feed`, a page at a time,
+    /// until that breaks. Returns `state`, and the records that could not be searched.
+    pub async fn read_matches<T: Send + 'static>(
+        self: &Arc<Self>,
+        query: &str,
+        range: TimeRange,
+        state: T,
+        feed: Feed<T>,
+    ) -> Result<(T, Vec<Gap>)> {
+        let selection = Selection::Query(query.to_owned());
+        self.read_pages(&selection, range, self.deadline(None), state, feed).await
+    }
+
+    /// Pages through the selected rows in order of time.
+    async fn read_pages<T: Send + 'static>(
+        self: &Arc<Self>,
+        selection: &Selection,
+        range: TimeRange,
+        deadline: Duration,
+        mut state: T,
+        feed: Feed<T>,
+    ) -> Result<(T, Vec<Gap>)> {
+        let mut plan = self.plan(range).await;
+        let mut goal = Goal::page(range, PAGE_EVENTS);
         loop {
-            let page = self.execute(&mut plan, &selection, &goal, deadline).await;
+            let page = self.execute(&mut plan, selection, &goal, deadline).await;
             // A page has a cutoff if further events did not fit. The next starts after its last.
             let last = page.cutoff.and(page.events.keys().next_back().copied());
-            let feed = move || {
-                backtest.feed(page.events.into_values());
-                backtest
-            };
-            backtest = spawn_blocking(feed).await.map_err(|error| error.to_string())?;
+            let consume = move || (feed(&mut state, page.events.into_values().collect()), state);
+            let flow;
+            (flow, state) = spawn_blocking(consume).await.map_err(|error| error.to_string())?;
 
             let Some(last) = last else { break };
             goal.after = Some(last);
-            if self.deps.clock.now() >= deadline {
-                let rest = TimeRange { from: Timestamp::from_micros(last.time), ..range };
-                plan.missing.push(Gap::new("all nodes", rest, ScanError::Deadline.to_string()));
-                break;
-            }
+            let reason = match flow {
+                ControlFlow::Break(()) => "there are too many events to read them all".to_owned(),
+                _ if self.deps.clock.now() >= deadline => ScanError::Deadline.to_string(),
+                _ => continue,
+            };
+            let rest = TimeRange { from: Timestamp::from_micros(last.time), ..range };
+            plan.missing.push(Gap::new("all nodes", rest, reason));
+            break;
         }
-        Ok(backtest.finish(plan.missing))
+        Ok((state, plan.missing))
     }
 
     pub(crate) async fn call(

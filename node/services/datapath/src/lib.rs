@@ -142,6 +142,16 @@ impl DataPath {
         })
     }
 
+    /// Stores a last checkpoint, so that an intrusion that spans a restart stays one. It gives up
+    /// if detection is stuck.
+    pub async fn save_state(&self) {
+        let Some(running) = self.running.get() else { return };
+        let saved = running.ingest.local.engine.save_state();
+        if tokio::time::timeout(limits::SHUTDOWN_TIMEOUT, saved).await.is_err() {
+            tracing::warn!("cannot store the last changes of detection's state");
+        }
+    }
+
     /// Waits until the node's actors have exited. Dropping the future of [`Self::run`] only asks
     /// them to stop, and a runtime that ends before they have would cancel them in any order.
     pub async fn shutdown(&self) {

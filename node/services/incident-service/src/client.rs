@@ -13,8 +13,10 @@ use cluster::rpc;
 use cluster::transport::Transport;
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Severity, Text};
+use incidents::investigation::Investigation;
 use incidents::risk::EntityRisk;
 use incidents::{Action, HistoryItem, IncidentId, IncidentList, IncidentRecord};
+use std::sync::Arc;
 
 /// The attempts to fetch a list. One fails if the node replaces the list between two chunks.
 const MAX_ATTEMPTS: usize = 5;
@@ -75,6 +77,16 @@ impl IncidentClient<'_> {
                 IncidentResponse::Refused(error) => return Ok(Err(error)),
                 other => return Err(rpc::Error::unexpected(&other)),
             }
+        }
+    }
+
+    pub async fn investigation(
+        self,
+        id: IncidentId,
+    ) -> Result<Option<Arc<Investigation>>, rpc::Error> {
+        match self.call(IncidentRequest::Investigation(id)).await? {
+            IncidentResponse::Investigation(result) => Ok(result),
+            other => Err(rpc::Error::unexpected(&other)),
         }
     }
 

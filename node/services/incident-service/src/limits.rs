@@ -27,7 +27,10 @@ pub const NEGLIGIBLE_COST: Duration = Duration::from_millis(100);
 /// slow, the cause was a busy processor, which is no reason to withhold new incidents.
 pub const NEGLIGIBLE_FINDINGS: usize = 1_000;
 
-/// The largest records have 5 KB, and a frame has 4 MiB.
+/// The size after which a message to a peer takes no further record.
+pub const RECORD_BATCH_BYTES: usize = 256 << 10;
+
+/// An item of a history has up to 5 KB, and a frame has 4 MiB.
 pub const MAX_RECORDS_PER_MESSAGE: usize = 500;
 
 /// The bytes of the encoded list in one response.

@@ -13,6 +13,7 @@ use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::timeline::Step;
 use domain::{Finding, FindingId, Label, Severity, Text, Timestamp, codec};
+use incidents::investigation::Investigation;
 use incidents::{Action, Derivation, IncidentId, Record, Records};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -103,6 +104,25 @@ pub fn snapshot(store: &Store, now: Timestamp) -> Result<Derivation> {
     snapshot.changes.clear();
     snapshot.list.version = list_version(&snapshot);
     Ok(snapshot)
+}
+
+/// Like [`snapshot`], after storing each investigation with the incident of its anchor.
+pub fn snapshot_with(
+    store: &Store,
+    investigations: &[Investigation],
+    now: Timestamp,
+) -> Result<Derivation> {
+    let before = snapshot(store, now)?;
+    if investigations.is_empty() {
+        return Ok(before);
+    }
+
+    let record = |result: &Investigation| {
+        let incident = before.list.of_finding(result.anchor)?;
+        Some(Record::investigation(incident.id, stamp(now), result.clone()))
+    };
+    save(store, &Vec::from_iter(investigations.iter().filter_map(record)))?;
+    snapshot(store, now)
 }
 
 /// Returns a hash of the records and of every incident.

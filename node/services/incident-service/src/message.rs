@@ -6,12 +6,14 @@ use domain::activity::Trace;
 use domain::codec::Retired;
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Severity, Text, Timestamp, codec};
+use incidents::investigation::Investigation;
 use incidents::risk::{EntityRisk, RiskIndex};
 use incidents::settled::{SettledFinding, SettledIncident};
 use incidents::{
     Action, AttachmentKind, CommentId, Effects, HistoryItem, IncidentId, IncidentRecord, Record,
 };
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 
 const VERSION: u8 = 1;
 
@@ -79,6 +81,7 @@ pub enum IncidentRequest {
         id: IncidentId,
         offset: u64,
     },
+    Investigation(IncidentId),
 }
 
 /// A way to name a settled incident.
@@ -185,6 +188,7 @@ pub enum IncidentResponse {
         is_cut: bool,
     },
     Steps(Vec<(Step, Option<Box<Trace>>)>),
+    Investigation(Option<Arc<Investigation>>),
 }
 
 impl IncidentResponse {

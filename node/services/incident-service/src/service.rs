@@ -37,6 +37,7 @@ use cluster::transport::{Caller, Permission, Resource, Transport};
 use cluster::{BoxFuture, rpc};
 use domain::{Severity, Text, Timestamp, lock};
 use futures_util::future::try_join_all;
+use incidents::investigation::Investigation;
 use incidents::manual::{self, MAX_TITLE_CHARS};
 use incidents::{
     Action, HistoryItem, IncidentId, IncidentRecord, Record, Snapshot, TriageStatus, Update,
@@ -169,8 +170,8 @@ impl IncidentService {
         self.applied_erasures.load(Ordering::Acquire)
     }
 
-    /// Returns the comments that `erasures` would change.
-    pub fn covered_comments(&self, erasures: &erasure::Erasures) -> Vec<incidents::Record> {
+    /// Returns the comments and investigations that `erasures` would change.
+    pub fn covered_records(&self, erasures: &erasure::Erasures) -> Vec<incidents::Record> {
         let records = self.replica.read();
         records
             .iter()
@@ -181,7 +182,7 @@ impl IncidentService {
     }
 
     /// Returns whether this is the reachable node with the lowest ID, which stores what it files.
-    fn is_filer(&self) -> bool {
+    pub fn is_filer(&self) -> bool {
         let view = &self.deps.view;
         view.live_peers().iter().all(|peer| peer.node > view.node_id())
     }
@@ -251,6 +252,20 @@ impl IncidentService {
     ) -> Result<(), rpc::Error> {
         let stamp = self.deps.findings.stamp().await;
         self.replica.write(vec![Record::ticket(id, stamp, channel, number)]).await
+    }
+
+    /// Stores new investigations together, each in place of the one that its incident has.
+    pub async fn note_investigations(
+        &self,
+        results: Vec<(&IncidentRecord, Investigation)>,
+    ) -> Result<(), rpc::Error> {
+        let now = self.deps.findings.stamp().await;
+        let record = |(incident, result): (&IncidentRecord, Investigation)| {
+            let earlier = incident.investigation.as_ref();
+            let stamp = earlier.map_or(now, |earlier| incidents::after(now, earlier.stamp));
+            Record::investigation(incident.id, stamp, result)
+        };
+        self.replica.write(results.into_iter().map(record).collect()).await
     }
 
     /// Opens an incident by hand. Incidents consist of findings, so this adds one with the title.
@@ -374,6 +389,9 @@ impl IncidentService {
                 self.read_store(read).await.map(IncidentResponse::Timeline)
             }
             IncidentRequest::Steps(findings) => self.respond_with_steps(findings).await,
+            IncidentRequest::Investigation(id) => {
+                Ok(IncidentResponse::Investigation(self.snapshot().await?.list.investigation(id)))
+            }
             IncidentRequest::SettledList { .. }
             | IncidentRequest::SettledSummary(_)
             | IncidentRequest::SearchSettled(_)
@@ -419,6 +437,7 @@ impl rpc::Service for IncidentService {
             | IncidentRequest::Compare(_)
             | IncidentRequest::Store(_)
             | IncidentRequest::Steps(_)
+            | IncidentRequest::Investigation(_)
             | IncidentRequest::SettledList { .. }
             | IncidentRequest::SettledSummary(_)
             | IncidentRequest::SearchSettled(_)

@@ -53,6 +53,7 @@ pub(crate) fn blank_incident(id: IncidentId, summary: Incident) -> IncidentRecor
         noise: Vec::new(),
         annotations: Annotations::default(),
         details: incidents::Details::default(),
+        investigation: None,
     }
 }
 

@@ -297,7 +297,16 @@ impl NodeData {
             }
         }
 
-        for record in self.incidents.covered_comments(&filter) {
+        for record in self.incidents.covered_records(&filter) {
+            if let incidents::Record::Investigation { incident, result } = &record {
+                let steps = result.val.steps.iter().filter(|step| step.is_covered_by(&filter));
+                values.extend(steps.map(|step| {
+                    json!({
+                        "kind": "step", "incident": incident, "text": step.first.summary,
+                        "time": format_time(step.first.time),
+                    })
+                }));
+            }
             if let Some(comment) = record.comment() {
                 let time = format_time(comment.stamp.wall);
                 values.push(json!({

@@ -32,7 +32,7 @@ pub(super) fn party_variables(party: &Party) -> BTreeMap<&'static str, &str> {
     let mut values = BTreeMap::new();
     match (party.role, party.kind) {
         (Role::Target, PartyKind::Host) => values.extend([("__target__", name)]),
-        (Role::Target, _) | (_, PartyKind::Domain) => {}
+        (Role::Target, _) | (_, PartyKind::Domain | PartyKind::Credential) => {}
         (_, PartyKind::Address) => values.extend([("__address__", name)]),
         (role, PartyKind::Host) => {
             values.insert("__host__", name);

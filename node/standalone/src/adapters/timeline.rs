@@ -3,7 +3,6 @@
 mod sorter;
 
 use actors::detection::observer::VerdictObserver;
-use detection::processor::MatchSelection;
 use domain::timeline::Match;
 use domain::{FindingId, Incident, Verdict, lock};
 use features::FeatureBatch;
@@ -66,8 +65,8 @@ impl TimelineFile {
 impl VerdictObserver for TimelineFile {
     fn on_verdicts(&self, _: &Arc<FeatureBatch>, _: &[Verdict], _: Duration) {}
 
-    fn wanted_matches(&self) -> MatchSelection {
-        MatchSelection::All
+    fn wants_matches(&self) -> bool {
+        true
     }
 
     /// Blocks while the sorter writes to its file, which slows reading instead of losing rows.

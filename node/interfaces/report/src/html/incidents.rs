@@ -7,12 +7,11 @@
 use crate::attack_picture::attack_picture;
 use crate::graphics::badge;
 use crate::model::{RunReport, RunState, rank};
-use crate::story::{MAX_PAGE_LINES, story_html};
+use crate::story::{MAX_PAGE_LINES, answers_html, incompleteness, story_html};
 use domain::targets::target_call;
 use domain::{Finding, FindingId, Incident, Text};
 use features::first_seen::facts::FirstSeen;
 use formatting::{duration, number, plural, severity_key, time, visible};
-use incidents::story::Story;
 use maud::{Html, html};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -190,7 +189,6 @@ fn card(report: &RunReport, incident: &Incident, findings: &BTreeMap<FindingId, 
     rank(&mut ranked);
     let evidence = report.evidence(incident);
     let examples = &evidence.examples;
-    let outlines = incident.findings.iter().filter_map(|id| report.outlines.get(id));
 
     html! {
         article class=(format!("incident {}", severity_key(incident.severity)))
@@ -203,21 +201,20 @@ fn card(report: &RunReport, incident: &Incident, findings: &BTreeMap<FindingId, 
             @for (role, parties) in domain::party::by_role(&incident.parties) {
                 p { b { (role.heading()) ": " } (formatting::party_names(parties)) }
             }
-            // A static report has no pages for hosts and accounts, so nothing gets a link.
-            @match Story::new(&evidence.steps, MAX_PAGE_LINES) {
-                Some(story) => (story_html(&story, &|_| None)),
-                None => (attack_picture(
-                    outlines.flat_map(|outline| &outline.steps),
-                    &incident.parties,
-                    &|_| None,
-                )),
+            // A static report has no pages for hosts, accounts and events, so nothing gets a link.
+            @if let Some(story) = evidence.story(MAX_PAGE_LINES) {
+                (answers_html(&evidence.answers(), &|_| None))
+                (story_html(&story, &|_| None))
+            } @else {
+                (attack_picture(&evidence.steps, &incident.parties, &|_| None))
+                p.advice { strong { "Recommended actions" } }
+                ol.advice { @for step in incident.steps() { li { (step) } } }
             }
+            @if let Some(warning) = incompleteness(evidence.gaps()) { p.soft { (warning) } }
             @for reason in &incident.escalations { p { (visible(reason)) } }
             @for phrase in FirstSeen::of(examples.iter()).phrases(MAX_FACTS) {
                 p { "First seen " (visible(&phrase)) }
             }
-            p.advice { strong { "Recommended actions" } }
-            ol.advice { @for step in incident.steps() { li { (step) } } }
             (fact_columns(incident, findings))
 
             p.foot {

@@ -2,9 +2,10 @@
 
 use super::TerminalStyle;
 use super::lines::{TextPage, shorten};
-use super::story::{MAX_LINES, show_story};
+use super::story::{show_answers, show_story};
 use crate::evidence::{is_superseded, rule_name, rules_json};
-use crate::story::steps_json;
+use crate::story::{incompleteness, steps_json};
+use crate::story_views::AnswerView;
 use crate::timeline::{TimelineStep, highlights, steps, time_json, without_repeats};
 use crate::{IncidentEvidence, RunReport};
 use domain::evidence::matched_rules;
@@ -13,6 +14,12 @@ use features::first_seen::facts::FirstSeen;
 use formatting::{number, plural, span, visible};
 use incidents::story::Story;
 use serde_json::{Value, json};
+
+/// The rows of one intrusion: a screen, or a printed page.
+const MAX_ROWS: usize = 60;
+
+/// The numbers of lines that a story is cut to, until it fits.
+const STORY_LINES: [usize; 6] = [24, 20, 17, 14, 12, 10];
 
 /// Maximum finding IDs listed per incident, for use with `explain` or `label`.
 const MAX_FINDING_IDS: usize = 5;
@@ -73,20 +80,41 @@ pub fn incidents(all: &[Incident], style: &TerminalStyle) -> String {
     page.finish()
 }
 
-/// Shows the story of a confirmed intrusion, and otherwise the incident's timeline.
+/// Shows the answers and the story of an intrusion, and otherwise the incident's timeline.
 fn show_with_evidence(page: &mut TextPage, evidence: &IncidentEvidence) {
-    let IncidentEvidence { incident, examples, steps, .. } = evidence;
-    let Some(story) = Story::new(steps, MAX_LINES) else {
+    let IncidentEvidence { incident, examples, .. } = evidence;
+    let answers = evidence.answers();
+    if answers.is_empty() {
         show_incident(page, incident);
         show_timeline(page, examples);
-        return;
-    };
+    } else {
+        let mut head = page.fresh();
+        show_parties(&mut head, incident);
+        show_time(&mut head, incident);
+        show_answers(&mut head, &answers);
+        show_actions(&mut head, incident);
+        page.append(&head);
+        show_story_within(page, evidence, MAX_ROWS.saturating_sub(head.rows()));
+    }
 
-    show_parties(page, incident);
-    show_time(page, incident);
-    show_story(page, &story);
-    show_untold_rules(page, examples, &story);
-    show_actions(page, incident);
+    if let Some(warning) = incompleteness(evidence.gaps()) {
+        page.field("warning", &warning);
+    }
+}
+
+/// Shows as much of the story as fits into `rows`, but at least its main steps.
+fn show_story_within(page: &mut TextPage, evidence: &IncidentEvidence, rows: usize) {
+    let mut body = page.fresh();
+    for story in STORY_LINES.into_iter().filter_map(|limit| evidence.story(limit)) {
+        body = page.fresh();
+        show_story(&mut body, &story);
+        show_untold_rules(&mut body, &evidence.examples, &story);
+        if body.rows() < rows {
+            break;
+        }
+    }
+    page.blank();
+    page.append(&body);
 }
 
 /// Shows the title, the reasons for the severity, and the parties.
@@ -230,12 +258,15 @@ pub fn with_timeline_json(evidence: &IncidentEvidence) -> Value {
         json!({ "time": time, "severity": severity, "rule": step.rule, "what": step.summary })
     };
 
-    if let Some(story) = Story::new(&evidence.steps, MAX_LINES) {
-        value["story"] = steps_json(&evidence.steps);
+    if let Some(story) = evidence.story(usize::MAX) {
+        let answers = story.answers(&evidence.incident);
+        value["answers"] = json!(Vec::from_iter(answers.iter().map(AnswerView::from)));
+        value["story"] = steps_json(&evidence.steps, evidence.investigation.as_deref());
         value["hunt_for"] = json!(story.indicators);
     } else {
         value["story"] = steps(examples.iter()).iter().map(step).collect();
     }
+    value["search_gaps"] = json!(evidence.gaps());
     value["first_seen_facts"] = json!(FirstSeen::of(examples));
     value["matched_rules"] = rules_json(examples);
     value

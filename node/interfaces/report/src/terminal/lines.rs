@@ -34,6 +34,19 @@ impl TextPage {
         Self { out: String::new(), colour: style.colour, width: style.width.max(40) }
     }
 
+    /// Returns an empty page of the same style.
+    pub(super) const fn fresh(&self) -> Self {
+        Self { out: String::new(), colour: self.colour, width: self.width }
+    }
+
+    pub(super) fn rows(&self) -> usize {
+        self.out.lines().count()
+    }
+
+    pub(super) fn append(&mut self, other: &Self) {
+        self.out.push_str(&other.out);
+    }
+
     pub(super) fn finish(self) -> String {
         self.out
     }

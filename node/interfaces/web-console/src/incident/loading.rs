@@ -227,10 +227,12 @@ impl Console {
         &self,
         id: IncidentId,
         findings: &[&ReplicatedFinding],
+        list_version: u64,
     ) -> Loaded<AttackSteps> {
         let policy = Policy::<AttackSteps> {
-            version: findings.iter().map(|finding| finding.verdicts()).sum(),
-            is_complete: |AttackSteps { steps, missing }| {
+            // It changes with the findings and with the investigation.
+            version: list_version,
+            is_complete: |AttackSteps { steps, missing, .. }| {
                 // Related events join a confirmed activity without changing the version.
                 let mut traces = steps.iter().filter_map(|step| step.trace.as_ref());
                 !steps.is_empty() && missing.is_empty() && !traces.any(|trace| trace.is_confirmed)
@@ -241,9 +243,11 @@ impl Console {
         let api = self.shared_api();
         let ids: Vec<FindingId> = findings.iter().map(|finding| finding.id).collect();
         let load = async move {
-            let mut attack = api.findings().attack_steps(&ids).await?;
+            let mut attack = api.findings().attack_steps(id, &ids).await?;
             let erasures = erasures(&api)?;
             attack.steps.retain(|step| !erasures.covers(texts(step), step.time));
+            let kept = attack.investigation.as_ref().and_then(|own| own.without_erased(&erasures));
+            attack.investigation = kept.map(Into::into).or(attack.investigation);
             Ok(attack)
         };
         self.incidents.steps.get(id, self.now(), policy, load).await

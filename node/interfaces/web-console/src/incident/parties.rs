@@ -9,13 +9,14 @@ use maud::{Html, html};
 
 const MAX_NAME_CHARS: usize = 80;
 
-/// Returns the page of a party, or else the search for its events.
-fn party_url(party: &Party) -> String {
-    match party.kind {
+/// Returns the page of a party, or else the search for its events. No log has a credential's name.
+fn party_url(party: &Party) -> Option<String> {
+    Some(match party.kind {
         PartyKind::Host | PartyKind::Address => events::entity_url("host", &party.name),
         PartyKind::Account => events::entity_url("account", &party.name),
         PartyKind::Domain | PartyKind::Key => events::search_url(&search::quote(&party.name)),
-    }
+        PartyKind::Credential => return None,
+    })
 }
 
 pub(super) fn render(case: &Case<'_>) -> Option<Html> {
@@ -39,7 +40,11 @@ fn entry(case: &Case<'_>, party: &Party) -> Html {
     let aliases: Vec<String> = aliases.map(|alias| visible(alias)).collect();
 
     html! {
-        @if case.can_search { a.mono href=(party_url(party)) { (name) } } @else { code { (name) } }
+        @if let Some(url) = party_url(party).filter(|_| case.can_search) {
+            a.mono href=(url) { (name) }
+        } @else {
+            code { (name) }
+        }
         span.soft {
             " " (party.kind.name())
             @if !aliases.is_empty() { ", also " (list(&aliases)) }

@@ -45,11 +45,11 @@ pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Html {
     };
     let body = match loaded.as_deref() {
         Err(error) => error_state(Some(error)),
-        Ok(AttackSteps { steps, missing }) if steps.is_empty() && missing.is_empty() => {
+        Ok(AttackSteps { steps, missing, .. }) if steps.is_empty() && missing.is_empty() => {
             // The empty section keeps the ID, so that a live update can fill it later.
             return html! { section #picture hidden {} };
         }
-        Ok(AttackSteps { steps, missing }) => html! {
+        Ok(AttackSteps { steps, missing, .. }) => html! {
             div.body {
                 (attack_picture(steps, &case.incident.summary.parties, &link))
                 (missing_nodes(missing))
@@ -71,6 +71,7 @@ pub(super) fn missing_nodes(names: &[String]) -> Html {
 
 pub(super) fn export_links(case: &Case<'_>) -> Html {
     let url = format!("/api/v1/incidents/{}/timeline", case.incident.id);
+    let report_url = format!("/api/v1/incidents/{}/report", case.incident.id);
     html! {
         @if case.request.role.allows(Permission::Search) {
             footer.foot {
@@ -78,6 +79,7 @@ pub(super) fn export_links(case: &Case<'_>) -> Html {
                 span.acts {
                     a #timeline-csv href=(url) download { "Export CSV" }
                     a href={ (url) "?format=jsonl" } download { "Export JSON lines" }
+                    a #case-report href=(report_url) download { "Case report" }
                 }
             }
         }

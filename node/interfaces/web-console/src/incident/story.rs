@@ -12,13 +12,15 @@ use admin::incident_timeline::AttackSteps;
 use admin::{record_fields, record_signature};
 use cluster::replication::ReplicatedFinding;
 use coordination::roles::Resource;
+use domain::entity::Entity;
 use domain::evidence::matched_rules;
-use domain::{Example, FindingClass, Severity, technique};
+use domain::timeline::Parties;
+use domain::{Example, FindingClass, Host, Severity, technique};
 use formatting::{duration, number, plural, time, truncate, visible, visible_record};
-use incidents::story::Story;
+use incidents::story::{Line, Question, Story};
 use maud::{Html, html};
 use pipeline::explanation::ExplainedVerdict;
-use report::story::{MAX_PAGE_LINES, story_html};
+use report::story::{MAX_PAGE_LINES, answers_html, incompleteness, story_html};
 use report::words::line_in_log;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -147,17 +149,45 @@ fn decision_summary(example: &Example) -> String {
     }
 }
 
-/// Renders the story of a confirmed intrusion, which takes the place of the picture.
-pub(super) fn intrusion(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Option<Html> {
-    let AttackSteps { steps, missing } = loaded.as_deref().ok()?;
-    let story = Story::new(steps, MAX_PAGE_LINES)?;
+/// Renders the answers about an intrusion and its story, which take the place of the picture.
+pub(super) fn intrusion(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Option<Vec<Html>> {
+    let AttackSteps { steps, investigation, missing } = loaded.as_deref().ok()?;
+    let investigation = investigation.as_deref();
+    let mut answers = Story::new(steps, investigation, usize::MAX)?.answers(&case.incident.summary);
+    // The actions have a panel of their own.
+    answers.retain(|answer| answer.question != Question::Actions);
+    let evidence = |line: &Line<'_>| case.can_search.then(|| events_of(line)).flatten();
+    let warning = investigation.and_then(|own| incompleteness(&own.gaps));
+    let summary = html! {
+        div.body {
+            (answers_html(&answers, &evidence))
+            @if let Some(warning) = warning { p.note.warn { (warning) } }
+        }
+    };
+
+    let story = Story::new(steps, investigation, MAX_PAGE_LINES)?;
     let link = |value: &str| case.can_search.then(|| events::search_url(&search::quote(value)));
     let body = html! {
         div.body { (story_html(&story, &link)) (missing_nodes(missing)) }
         @if case.can_search { (searches(case, steps)) }
         (export_links(case))
     };
-    Some(panel("story", "What happened", "", &body))
+    Some(vec![
+        panel("answers", "In short", "", &summary),
+        panel("story", "What happened", "", &body),
+    ])
+}
+
+/// Returns the search for the events of a step's host or account at its time.
+fn events_of(line: &Line<'_>) -> Option<String> {
+    let Parties { host, account, source, .. } = &line.step.parties;
+    let entity = match [host, account, source].map(|name| name.as_str()) {
+        ["", "", ""] => return None,
+        ["", "", source] => Entity::Host(Host::parse(source)),
+        ["", account, _] => Entity::User(account.into()),
+        [host, ..] => Entity::Host(Host::parse(host)),
+    };
+    Some(events::moment_url(&entity, line.time))
 }
 
 /// Lists every rule that matched in the incident, with its most severe example where one is loaded.

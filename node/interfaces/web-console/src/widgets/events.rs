@@ -72,15 +72,25 @@ pub fn hosts_query(names: &[impl AsRef<str>]) -> String {
     }
 }
 
-/// Returns the URL of an entity's events shortly before, during and after a period.
-pub fn surroundings_url(entity: &Entity, from: Timestamp, to: Timestamp) -> String {
-    let query = match (entity, entity.crowd_target()) {
+fn entity_query(entity: &Entity) -> String {
+    match (entity, entity.crowd_target()) {
         (_, Some(target)) => host_query(&target.to_string()),
         (Entity::Host(host), _) if !entity.is_crowd() => host_query(&host.to_string()),
         (Entity::User(name), _) => account_query(name),
         _ => "*".to_owned(),
-    };
-    period_url(query, from, to)
+    }
+}
+
+/// Returns the URL of an entity's events shortly before, during and after a period.
+pub fn surroundings_url(entity: &Entity, from: Timestamp, to: Timestamp) -> String {
+    period_url(entity_query(entity), from, to)
+}
+
+/// Returns the URL of an entity's events in the second of `time`.
+pub fn moment_url(entity: &Entity, time: Timestamp) -> String {
+    let [since, until] = [0, 1].map(|secs| Some(format_secs(time.secs() + secs)));
+    let query = entity_query(entity);
+    url("/events", &SearchRequest { query, since, until, ..Default::default() })
 }
 
 /// Returns the URL of a search shortly before, during and after a period.

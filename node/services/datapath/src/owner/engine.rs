@@ -88,6 +88,7 @@ pub enum Admission {
 pub struct Engine {
     requests: mpsc::Sender<AnalyzeRequest>,
     high_priority_requests: mpsc::Sender<AnalyzeRequest>,
+    saves: mpsc::Sender<oneshot::Sender<()>>,
     pub high_priority_total: Arc<AtomicU64>,
     pub directory: Directory,
     pub clock: Arc<dyn Clock>,
@@ -131,6 +132,7 @@ impl Engine {
     ) -> (Self, impl Future<Output = Result<(), Error>> + Send + use<>) {
         let (requests, normal) = mpsc::channel(MAX_QUEUED_JOBS);
         let (high_priority_requests, high) = mpsc::channel(MAX_QUEUED_JOBS);
+        let (saves, save_requests) = mpsc::channel(1);
         let shards = actors.shard_inputs.clone();
         let findings = actors.findings.clone();
         let models = deps.pipeline.models.clone();
@@ -179,6 +181,7 @@ impl Engine {
         let engine = Self {
             requests,
             high_priority_requests,
+            saves,
             high_priority_total: Arc::default(),
             directory: actors.directory.clone(),
             clock,
@@ -186,7 +189,15 @@ impl Engine {
             proposals,
             progress,
         };
-        (engine, dispatch_loop.run(PriorityReceiver::new(high, normal)))
+        (engine, dispatch_loop.run(PriorityReceiver::new(high, normal), save_requests))
+    }
+
+    /// Stores what detection has learned since the last checkpoint.
+    pub async fn save_state(&self) {
+        let (waiter, saved) = oneshot::channel();
+        if self.saves.send(waiter).await.is_ok() {
+            let _dropped = saved.await;
+        }
     }
 
     pub fn queue_gauge(&self) -> impl Fn(&ChildContext) + Send + Sync + use<> {
@@ -312,9 +323,13 @@ struct DispatchLoop {
 }
 
 impl DispatchLoop {
-    async fn run(mut self, mut jobs: PriorityReceiver<AnalyzeRequest>) -> Result<(), Error> {
+    async fn run(
+        mut self,
+        mut jobs: PriorityReceiver<AnalyzeRequest>,
+        mut saves: mpsc::Receiver<oneshot::Sender<()>>,
+    ) -> Result<(), Error> {
         // Start change tracking before the first event.
-        self.capture_changes().await?;
+        self.capture_changes().await;
 
         let mut claim = every(CLAIM_INTERVAL);
         let mut checkpoint = every(self.deps.checkpoint_interval);
@@ -346,7 +361,7 @@ impl DispatchLoop {
                     None => return Ok(()),
                 },
                 timer = next_timer => match timer {
-                    Timer::Checkpoint => self.capture_changes().await?,
+                    Timer::Checkpoint => self.capture_changes().await,
                     Timer::Claim => {
                         self.forget_erased().await;
                         self.claim();
@@ -358,6 +373,7 @@ impl DispatchLoop {
                         self.deps.view.report_load(load);
                     }
                 },
+                Some(waiter) = saves.recv() => self.capture_last_changes(waiter).await,
                 Some(loaded) = self.loading.join_next() => {
                     let loaded = loaded.map_err(|error| Error::Terminated(error.to_string()))??;
                     self.restore(loaded).await;

@@ -37,6 +37,8 @@ pub struct StateDelta {
     /// The last job included.
     pub job: u64,
     pub at: Duration,
+    /// Dropped once the changes are on disk.
+    pub waiter: Option<oneshot::Sender<()>>,
 }
 
 /// Captured deltas, in order. It outlives service restarts, since a change is reported only once.
@@ -128,12 +130,14 @@ impl CheckpointReplicator {
         // The capture time of the latest checkpoint of each workload that a replica has in full.
         let mut confirmed: BTreeMap<u32, Duration> = BTreeMap::new();
 
-        while let Some((delta, replies)) = queue.next(&self.writer).await {
+        while let Some((mut delta, replies)) = queue.next(&self.writer).await {
+            let waiter = delta.waiter.take();
             let captured_at = delta.at;
             let owned = delta.owned.clone();
             self.discard_removed_sites().await?;
             // A write that has started completes even if this task is cancelled.
             let latest = self.persist(owned, by_workload(delta, replies)).await?;
+            drop(waiter);
 
             let is_owned = |workload: u32| latest.iter().any(|local| local.workload == workload);
             confirmed.retain(|workload, _| is_owned(*workload));

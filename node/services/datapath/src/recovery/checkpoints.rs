@@ -9,7 +9,8 @@
 //! An empty entry deletes the stored one. Deletions are not stored, so a replica that misses one
 //! keeps the entry until it is pruned, or until that node owns the workload and evicts it.
 //!
-//! Nothing is fsynced before the next verdict commit, because a loss costs only freshness.
+//! An owner syncs each of its checkpoints, because on a quiet node no verdict may follow. A replica
+//! does not, since the owner sends again what it loses.
 //!
 //! An *entry* is one value that detection has learned about an entity, identified by kind and key.
 //! An entry's *stamp* is the version of the checkpoint that last changed it. A checkpoint travels
@@ -227,6 +228,7 @@ impl CheckpointStore {
             state.sequence = version.sequence;
         }
         self.write(workload, written.entry(workload).or_default(), version, states)?;
+        self.store.commit(&Commit { durable: true, ..Commit::default() })?;
         Ok(Some(version))
     }
 

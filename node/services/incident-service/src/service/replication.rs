@@ -8,8 +8,7 @@
 
 use super::IncidentService;
 use crate::limits::{
-    MAX_RECORDS_PER_MESSAGE, MAX_ROUTINE_REPAIRS, PEER_TIMEOUT, REPAIR_INTERVAL, SWEEP_INTERVAL,
-    TICK,
+    MAX_ROUTINE_REPAIRS, PEER_TIMEOUT, RECORD_BATCH_BYTES, REPAIR_INTERVAL, SWEEP_INTERVAL, TICK,
 };
 use crate::{IncidentRequest, IncidentResponse};
 use cluster::rpc;
@@ -108,8 +107,14 @@ async fn send(service: &IncidentService, peer: &Peer, records: &[Record]) -> Opt
     let mut ordered: Vec<&Record> = records.iter().collect();
     ordered.sort_by_key(|record| !matches!(record, Record::Membership { .. }));
 
-    for batch in ordered.chunks(MAX_RECORDS_PER_MESSAGE) {
-        let batch = batch.iter().copied().cloned().collect();
+    let mut pending = ordered.into_iter().peekable();
+    while pending.peek().is_some() {
+        let mut batch = Vec::new();
+        let mut bytes = 0;
+        while let Some(record) = pending.next_if(|_| bytes < RECORD_BATCH_BYTES) {
+            bytes += record.weight();
+            batch.push(record.clone());
+        }
         call(service, peer, IncidentRequest::Store(batch)).await?;
     }
     Some(())

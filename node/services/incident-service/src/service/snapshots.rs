@@ -97,6 +97,11 @@ impl IncidentService {
         if is_cheap && tokio::time::timeout(NEGLIGIBLE_COST, self.latest.lock()).await.is_ok() {
             return self.background_snapshot().await.ok();
         }
+        self.last_snapshot()
+    }
+
+    /// Returns the snapshot of the last update, without waiting.
+    pub fn last_snapshot(&self) -> Option<Arc<Snapshot>> {
         lock(&self.published).clone()
     }
 

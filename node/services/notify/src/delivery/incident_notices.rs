@@ -18,7 +18,7 @@ use crate::protocol::{DeliveryContext, HumanChannel, SendOutcome};
 use actors::losses::Loss;
 use cluster::replication::{FindingRank, ReplicatedFinding};
 use domain::timeline::Step;
-use domain::{FindingClass, FindingId, Severity, lock};
+use domain::{FindingClass, FindingId, Severity, Timestamp, lock};
 use formatting::{truncate, visible};
 use incidents::story::{self, Line};
 use incidents::{Assessment, Snapshot, TriageStatus, finding_status};
@@ -101,6 +101,13 @@ fn is_demoted(record: &ReplicatedFinding, assessment: &Assessment) -> bool {
         && assessment.escalations.is_demoted(&record.to_finding())
 }
 
+/// Returns whether a notice would open a second ticket for what may be one break-in.
+fn awaits_investigation(notice: &IncidentNotice, snapshot: &Snapshot, now: Timestamp) -> bool {
+    let id = notice.incident_id().filter(|_| notice.reason == NoticeReason::New);
+    let incident = id.and_then(|id| snapshot.list.resolve(id));
+    incident.is_some_and(|incident| snapshot.list.may_join_another(incident, now))
+}
+
 impl DeliveryLoop {
     /// Runs one round of delivery: groups the pending findings into notices, and sends as many as
     /// the rate limit's current `window` allows. A failure other than a rejection ends the round.
@@ -120,7 +127,9 @@ impl DeliveryLoop {
 
         self.window.restart_if_elapsed(clock.now());
         let total = grouped.notices.len();
-        let mut notices = rate_limit(grouped.notices, &self.window.sent);
+        let mut ready = grouped.notices;
+        ready.retain(|notice| !awaits_investigation(notice, snapshot, clock.wall()));
+        let mut notices = rate_limit(ready, &self.window.sent);
         // Send failed messages last, so that they cannot block the others. Held ones follow the new
         // ones, the least recently rejected first.
         notices.sort_by_key(|notice| {

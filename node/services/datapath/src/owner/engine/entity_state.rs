@@ -21,6 +21,7 @@ use features::state::{StateEntry, StateKind};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use store::EntityState;
+use tokio::sync::mpsc::OwnedPermit;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
@@ -41,10 +42,26 @@ fn to_entries(site: SiteId, states: Vec<EntityState>) -> impl Iterator<Item = St
 impl DispatchLoop {
     /// Captures the changes since the previous capture, unless that one is still being sent. The
     /// first call starts change tracking.
-    pub(super) async fn capture_changes(&mut self) -> Result<(), Error> {
+    pub(super) async fn capture_changes(&mut self) {
         // Changes that accumulate meanwhile are bounded by the tables that hold them.
-        let Ok(permit) = self.deps.deltas.clone().try_reserve_owned() else { return Ok(()) };
+        let Ok(permit) = self.deps.deltas.clone().try_reserve_owned() else { return };
+        self.send_changes(permit, None).await;
+    }
 
+    /// Captures the changes before the node stops. `waiter` is dropped once they are on disk.
+    pub(super) async fn capture_last_changes(&mut self, waiter: oneshot::Sender<()>) {
+        // A capture is stored only after its jobs.
+        self.send_barrier().await;
+        if let Ok(permit) = self.deps.deltas.clone().reserve_owned().await {
+            self.send_changes(permit, Some(waiter)).await;
+        }
+    }
+
+    async fn send_changes(
+        &mut self,
+        permit: OwnedPermit<StateDelta>,
+        waiter: Option<oneshot::Sender<()>>,
+    ) {
         let mut shards = Vec::with_capacity(self.dispatcher.shards.len());
         for shard in &self.dispatcher.shards {
             let (reply, response) = oneshot::channel();
@@ -62,8 +79,8 @@ impl DispatchLoop {
             owned: self.still_owned(),
             job: self.jobs,
             at: self.deps.pipeline.clock.now(),
+            waiter,
         });
-        Ok(())
     }
 
     /// Returns the workloads that this process last owned and that have not been reassigned. This
