@@ -5,6 +5,7 @@ mod outputs;
 
 use crate::backend::has_local_cluster;
 use crate::commands::rules::{RuleLibrary, RuleStore};
+use crate::commands::search::files::Logs;
 use crate::dates::DateArgs;
 use crate::networks::NetworkArgs;
 use crate::options::IncompleteArgs;
@@ -194,6 +195,9 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let outlines = Arc::new(Outlines::default());
     request.observers.push(outlines.clone());
 
+    let locations = request.inputs.iter().map(|input| input.location.clone()).collect();
+    let logs = Logs::for_repeated_searches(locations, request.options.clone());
+
     let total: Option<u64> = request.inputs.iter().map(|input| input.size).sum();
     let bar = match total.filter(|_| !follow) {
         _ if arguments.quiet => ProgressBar::hidden(),
@@ -211,7 +215,7 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let exit_code = finish(&arguments, &outputs, report, run, verbose, only_shipped)?;
     // A signal is the normal end of `--follow`, but cancels any other run.
     if let Some(address) = arguments.serve.filter(|_| follow || !interrupted) {
-        serve(&paths::state_file(arguments.state.clone()), address)?;
+        serve(&paths::state_file(arguments.state.clone()), logs, address)?;
     }
     Ok(exit_code)
 }
@@ -291,13 +295,15 @@ fn log_finder(paths: &[PathBuf], known: &paths::Inputs, outputs: &Arc<Outputs>) 
     LogFinder { interval: paths::NewLogs::INTERVAL, scan }
 }
 
-/// Serves the API for a state file until a stop signal arrives.
-fn serve(state: &Path, address: SocketAddr) -> Result<()> {
+/// Serves the API for a state file and its logs, until a stop signal arrives.
+fn serve(state: &Path, logs: Logs, address: SocketAddr) -> Result<()> {
     // Fail immediately if the address is in use, instead of waiting for it.
     drop(TcpListener::bind(address).with_context(|| format!("--serve: {address}"))?);
-    let api = Arc::new(
-        Api::standalone(FindingSource::open_local(state)?, address).with_frontend(Console::new),
-    );
+    let search = move |search: &search::Search| {
+        logs.search_page(search).map_err(|error| format!("{error:#}"))
+    };
+    let api = Api::standalone(FindingSource::open_local(state)?, Arc::new(search), address);
+    let api = Arc::new(api.with_frontend(Console::new));
 
     runtime()?.block_on(async {
         let print_link = async {

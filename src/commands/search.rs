@@ -1,6 +1,6 @@
 //! `watchfire search`: searches a cluster's archive, or log files.
 
-mod files;
+pub mod files;
 mod json;
 mod layout;
 pub mod output;

@@ -81,16 +81,18 @@ fn page_leads_with_the_most_severe_evidence_and_links_its_context() {
     page.assert_shows("raw", &["<dt>CommandLine</dt>", "Original line"]);
     for link in page.panel("involved").split("href=\"").skip(1) {
         let link = link.split_once('"').unwrap().0;
-        assert!(admin.get(link).body.contains("id=\"rows\""), "{link} finds nothing");
+        let body = admin.get(link).body;
+        let has_events = body.contains("id=\"event-total\"") && !body.contains("No events match");
+        assert!(has_events || body.contains("id=\"rows\""), "{link} finds nothing");
     }
 
     let guessing = Page::open(&admin, "45.2.0.3");
     guessing.assert_shows("why", &["Successful logon after brute force", "success as root"]);
-    guessing.assert_shows("raw", &["<dt>user</dt><dd class=\"mono\">root"]);
+    guessing.assert_shows("raw", &["<dt>user</dt><dd class=\"mono\"><a href=\"/events?q=root\""]);
     Page::open(&admin, "45.9.0.1").assert_shows("why", &["&lt;D-Link&gt;", "SID 2020899"]);
     let scan = Page::open(&admin, "10.0.0.65");
     scan.assert_shows("why", &["this destination in 10 minutes</dt><dd>"]);
-    scan.assert_shows("raw", &["<dt>conn_state</dt><dd class=\"mono\">REJ"]);
+    scan.assert_shows("raw", &["<dt>conn_state</dt><dd class=\"mono\"><a href=\"/events?q=REJ\""]);
 
     let short = admin.get(&format!("/threats/{}", &page.field("findings")[..12])).body;
     assert!(short.contains(&page.id), "{short}");
@@ -98,6 +100,23 @@ fn page_leads_with_the_most_severe_evidence_and_links_its_context() {
     assert_eq!(admin.get("/incidents/nonsense").status, 404);
     let preview = admin.get("/exceptions?host=10.20.0.0/99").body;
     assert!(preview.contains("invalid network") && !preview.contains("/do/except\""), "{preview}");
+}
+
+#[test]
+fn served_run_searches_its_logs_page_by_page() {
+    let temp = tempfile::tempdir().unwrap();
+    let (_server, admin) = serve(temp.path());
+
+    let first = admin.get("/events?q=src_ip%3A45.2.0.3").body;
+
+    assert!(first.contains("101 of ") && first.contains("Accepted password"), "{first}");
+    let (before, _) = first.split_once("\" rel=\"next\"").unwrap();
+    let next = before.rsplit('"').next().unwrap().replace("&amp;", "&");
+    let second = admin.get(&next).body;
+    assert!(
+        second.contains("Failed password") && !second.contains("Accepted password"),
+        "{second}"
+    );
 }
 
 #[test]

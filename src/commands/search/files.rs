@@ -18,12 +18,17 @@ use crate::paths;
 use crate::prompt::progress_bar;
 use anyhow::Result;
 use domain::Event;
+use host::InputLocation;
 use indicatif::ProgressBar;
 use matcher::{Candidate, Matcher, Matches, is_count_of_all};
+use parsers::DecoderOptions;
 use reader::Reading;
 use rules::EventView;
-use search::{Collector, Gap, Row, Search, StoredRow, TimeRange};
+use search::{Collector, Gap, Row, Search, SearchResponse, StoredRow, TimeRange};
 use std::sync::Arc;
+
+/// Receives the pages of a long listing.
+type PageSink<'a> = &'a mut dyn FnMut(SearchResponse) -> Result<()>;
 
 struct FileSearch<'a> {
     search: &'a Search,
@@ -40,7 +45,7 @@ struct FileSearch<'a> {
 }
 
 impl FileSearch<'_> {
-    fn collect(&mut self, source: &str, matches: Matches, printer: &mut Printer) -> Result<()> {
+    fn collect(&mut self, source: &str, matches: Matches, printer: PageSink<'_>) -> Result<()> {
         self.found.searched += matches.searched;
         self.found.matched += matches.counted;
         for candidate in &matches.candidates {
@@ -62,7 +67,7 @@ impl FileSearch<'_> {
     }
 
     /// Prints the pending matches, or passes them to the sorter.
-    fn flush_pending(&mut self, printer: &mut Printer) -> Result<()> {
+    fn flush_pending(&mut self, printer: PageSink<'_>) -> Result<()> {
         let Some(rows) = self.pending.as_mut().map(std::mem::take) else { return Ok(()) };
         let Some(sorter) = &mut self.sorter else {
             return self.progress.suspend(|| self.print(rows, printer));
@@ -73,9 +78,9 @@ impl FileSearch<'_> {
         Ok(())
     }
 
-    fn print(&mut self, rows: Vec<StoredRow>, printer: &mut Printer) -> Result<()> {
+    fn print(&mut self, rows: Vec<StoredRow>, printer: PageSink<'_>) -> Result<()> {
         let census = &mut self.found.extension.census;
-        printer.page(self.search.present(rows.into_iter(), census, &keep_context))
+        printer(self.search.present(rows.into_iter(), census, &keep_context))
     }
 
     fn add(&mut self, source: &str, candidate: &Candidate) {
@@ -109,6 +114,39 @@ impl FileSearch<'_> {
 /// Adds nothing, because the events of files were enriched as they were read.
 const fn keep_context(_: &mut [Event]) {}
 
+/// Log files, and how to read them.
+pub struct Logs {
+    locations: Vec<InputLocation>,
+    options: DecoderOptions,
+    /// The logs that cannot be read.
+    missing: Vec<Gap>,
+}
+
+/// The way in which a search lists its matches.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Listing {
+    OnePage,
+    AllByTime,
+    AllInFileOrder,
+}
+
+impl Logs {
+    /// A pipe cannot be read again, so each search reports it as a gap.
+    pub fn for_repeated_searches(all: Vec<InputLocation>, options: DecoderOptions) -> Self {
+        let (locations, pipes): (_, Vec<_>) =
+            all.into_iter().partition(InputLocation::is_regular_file);
+        let gap = |pipe: &InputLocation| {
+            Gap::new(&pipe.to_string(), TimeRange::ALL, "a pipe cannot be read again".to_owned())
+        };
+        Self { locations, options, missing: pipes.iter().map(gap).collect() }
+    }
+
+    pub fn search_page(&self, search: &Search) -> Result<SearchResponse> {
+        // Only a listing of all matches has further pages.
+        run(self, search, Listing::OnePage, &ProgressBar::hidden(), &mut |_| Ok(()))
+    }
+}
+
 pub(super) fn search(
     arguments: &Arguments,
     search: &Search,
@@ -116,8 +154,34 @@ pub(super) fn search(
     printer: &mut Printer,
 ) -> Result<()> {
     let (logs, problems) = paths::require_logs(&arguments.logs, "search")?;
-    let logs: Vec<_> = logs.iter().map(|log| log.location.clone()).collect();
-    let options = arguments.dates.options_with(arguments.parsers.load(None)?);
+    let unreadable = problems.into_iter().filter(|problem| !problem.is_stray);
+    let logs = Logs {
+        locations: logs.iter().map(|log| log.location.clone()).collect(),
+        options: arguments.dates.options_with(arguments.parsers.load(None)?),
+        missing: unreadable.map(|own| Gap::new(&own.name, TimeRange::ALL, own.reason)).collect(),
+    };
+
+    // The limit is 0 if the result is computed by commands such as `count`.
+    let listing = if !lists_all || search.goal.limit == 0 {
+        Listing::OnePage
+    } else if arguments.all && !search.goal.is_oldest_first {
+        Listing::AllInFileOrder
+    } else {
+        Listing::AllByTime
+    };
+    let progress = progress_bar(None, "{spinner} {bytes} searched ({elapsed})");
+    let last = run(&logs, search, listing, &progress, &mut |page| printer.page(page))?;
+    printer.page(last)
+}
+
+/// Returns the last page, and passes the earlier ones to `printer`.
+fn run(
+    logs: &Logs,
+    search: &Search,
+    listing: Listing,
+    progress: &ProgressBar,
+    printer: PageSink<'_>,
+) -> Result<SearchResponse> {
     let tables = if is_count_of_all(search) {
         Arc::default()
     } else {
@@ -127,30 +191,21 @@ pub(super) fn search(
     };
     let matcher = Matcher::new(search, &tables, host::clock::wall());
 
-    // The limit is 0 if the result is computed by commands such as `count`.
-    let prints_all = lists_all && search.goal.limit > 0;
-    let is_in_file_order = arguments.all && !search.goal.is_oldest_first;
-    let sorter = (prints_all && !is_in_file_order).then(Sorter::new);
-    let progress = progress_bar(None, "{spinner} {bytes} searched ({elapsed})");
     let mut state = FileSearch {
         search,
         matcher: &matcher,
-        progress: &progress,
+        progress,
         found: Collector::default(),
-        missing: Vec::new(),
-        pending: prints_all.then(Vec::new),
-        sorter,
+        missing: logs.missing.clone(),
+        pending: (listing != Listing::OnePage).then(Vec::new),
+        sorter: (listing == Listing::AllByTime).then(Sorter::new),
     };
-
-    for problem in problems.into_iter().filter(|problem| !problem.is_stray) {
-        state.add_gap(&problem.name, problem.reason);
-    }
-    Reading::new(&matcher, options, &progress, platform::task::cores())
-        .run(&logs, &mut |source, matches| state.collect(source, matches, printer))?;
+    Reading::new(&matcher, logs.options.clone(), progress, platform::task::cores())
+        .run(&logs.locations, &mut |source, matches| state.collect(source, matches, printer))?;
     progress.finish_and_clear();
 
     if let Some(sorter) = state.sorter.take() {
         sorter.finish(search.goal.is_oldest_first, |rows| state.print(rows, printer))?;
     }
-    printer.page(search.respond(state.found, state.missing, &keep_context))
+    Ok(search.respond(state.found, state.missing, &keep_context))
 }

@@ -22,10 +22,15 @@ use utoipa_axum::routes;
 const MAX_TIMEOUT_SECS: u64 = 30;
 
 pub fn routes() -> OpenApiRouter<Arc<ApiState>> {
-    OpenApiRouter::new()
-        .routes(routes!(search_events))
-        .routes(routes!(backtest_rule))
-        .merge(super::saved_searches::routes())
+    OpenApiRouter::new().routes(routes!(backtest_rule)).merge(super::saved_searches::routes())
+}
+
+/// Searches the log files of a run. It blocks.
+pub type LogSearch = Arc<dyn Fn(&Search) -> Result<SearchResponse, String> + Send + Sync>;
+
+/// Returns the route that needs no cluster.
+pub fn search_route() -> OpenApiRouter<Arc<ApiState>> {
+    OpenApiRouter::new().routes(routes!(search_events))
 }
 
 /// Search the archived events
@@ -47,13 +52,20 @@ async fn search_events(
     headers: HeaderMap,
     Json(Object(mut request)): Json<Object<SearchRequest>>,
 ) -> Result<Response, Problem> {
-    // Parsed only to reject an invalid search with 422 before any node is asked.
-    Search::new(&request, api.wall()).map_err(Problem::invalid)?;
+    // An invalid search is rejected with 422 before any node is asked.
+    let search = Search::new(&request, api.wall()).map_err(Problem::invalid)?;
     // The audit entry has room only for the beginning of the query, so log all of it here.
     tracing::info!(target: "audit", query = ?request.query, "audit: search");
 
     request.timeout_secs = request.timeout_secs.map(|secs| secs.min(MAX_TIMEOUT_SECS));
-    let found = api.cluster()?.search(&request).await?;
+    let found = match api.log_search.get().cloned() {
+        Some(run) => {
+            let found = platform::task::spawn_blocking(move || run(&search)).await;
+            let found = found.map_err(|error| error.to_string()).flatten();
+            found.map_err(admin::Error::Unexpected)?
+        }
+        None => api.cluster()?.search(&request).await?,
+    };
     if headers.get(ACCEPT).is_some_and(|kind| kind == "text/csv") {
         let missing = [("x-missing", found.missing.len().to_string())];
         // CSV has no place for the gaps in the search, so a header carries their number.

@@ -239,6 +239,8 @@ pub struct ApiStateFields {
     /// This node's copy of the findings and their filings, which hold the names that searches
     /// match; set only on a cluster node.
     replica: OnceLock<Weak<Replication>>,
+    /// Set only by `detect`, which has no archive.
+    log_search: OnceLock<archive::LogSearch>,
     pub response_targets: incidents::targets::ResponseTargets,
     /// The origins that may make cross-origin requests.
     cors_origins: Vec<String>,
@@ -308,6 +310,7 @@ impl ApiState {
             assessor: OnceLock::new(),
             edges: OnceLock::new(),
             replica: OnceLock::new(),
+            log_search: OnceLock::new(),
             response_targets: Default::default(),
             cors_origins: Vec::new(),
             monitor,
@@ -478,11 +481,16 @@ impl Api {
         self.state.monitor.register_weak(self.state.edges.get_or_init(|| Arc::new(hub)));
     }
 
-    /// Creates a standalone API over the findings of a single run.
-    pub fn standalone(findings: FindingSource, address: SocketAddr) -> Self {
+    /// Creates a standalone API over the findings and the logs of a single run.
+    pub fn standalone(
+        findings: FindingSource,
+        logs: archive::LogSearch,
+        address: SocketAddr,
+    ) -> Self {
         let control = ControlLogHandle::Standalone(Box::default());
         // `run` stands in for the cluster's name. There is no audit file.
         let state = ApiState::new(control, findings, "run", None, Scheme::Http);
+        let _ = state.log_search.set(logs);
         Self::new(state, ApiConfig::default(), Some(address))
     }
 

@@ -55,6 +55,7 @@ fn standalone_routes() -> OpenApiRouter<Arc<ApiState>> {
         .merge(super::second_factor::routes())
         .merge(super::risk_routes::routes())
         .merge(super::incident_routes::routes())
+        .merge(super::archive::search_route())
 }
 
 fn add_cluster_routes(routes: OpenApiRouter<Arc<ApiState>>) -> OpenApiRouter<Arc<ApiState>> {

@@ -157,7 +157,9 @@ pub async fn page(
     }
     match result {
         None => {
-            content.left.extend([saved_searches::panel(&api, &request, None), view::introduction()])
+            let in_cluster = api.findings().cluster().is_some();
+            content.left.extend(in_cluster.then(|| saved_searches::panel(&api, &request, None)));
+            content.left.push(view::introduction());
         }
         Some(Ok(found)) => {
             content.left.extend(view::results(&search, &found));
@@ -181,17 +183,21 @@ async fn side_panels(
     search: &SearchRequest,
     found: &SearchResponse,
 ) -> Vec<Html> {
-    let mut panels = vec![saved_searches::panel(api, request, Some(search))];
+    // The state of `detect` has no place for searches, rules and new incidents.
+    let in_cluster = api.findings().cluster().is_some();
+    let mut panels =
+        Vec::from_iter(in_cluster.then(|| saved_searches::panel(api, request, Some(search))));
     if request.can_write(Resource::Threats) && !found.events.is_empty() {
         panels.extend(pin_form(api, caller, search).await);
     }
-    if request.can_write(Resource::Threats) && found.matched > 0 {
+    if in_cluster && request.can_write(Resource::Threats) && found.matched > 0 {
         panels.push(view::incident_form(search));
     }
     panels.extend(view::summaries(search, found));
 
     // Saving a query as a rule needs this permission, which covers rules as well as playbooks.
-    let may_save = request.can_write(Resource::Playbooks)
+    let may_save = in_cluster
+        && request.can_write(Resource::Playbooks)
         && search::Query::parse(&search.query).is_ok_and(|query| !query.matches_all());
     if may_save {
         panels.push(view::save_form(&search.query));

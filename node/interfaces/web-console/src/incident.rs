@@ -103,8 +103,7 @@ impl<'a> Case<'a> {
             is_selection_closed: is_closed_part || incident.is_closed(),
             exceptions: Ok(Vec::new()),
             has_rule_pages: api.findings().cluster().is_some(),
-            can_search: api.findings().cluster().is_some()
-                && request.role.allows(coordination::roles::Permission::Search),
+            can_search: request.role.allows(coordination::roles::Permission::Search),
             now: api.wall(),
         })
     }

@@ -82,8 +82,8 @@ const NAV_ITEMS: &[NavItem] = &[
 ];
 
 /// The pages that need no cluster.
-const STANDALONE_PATHS: [&str; 7] =
-    ["/", "/incidents", "/threats", "/exceptions", "/risk", "/summary", "/audit"];
+const STANDALONE_PATHS: [&str; 8] =
+    ["/", "/incidents", "/threats", "/events", "/exceptions", "/risk", "/summary", "/audit"];
 
 pub fn nav_items(api: &Console) -> impl Iterator<Item = &'static NavItem> + Clone {
     let in_cluster = api.findings().cluster().is_some();

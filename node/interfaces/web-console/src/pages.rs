@@ -67,7 +67,7 @@ impl Page {
     pub fn is_served(&self, console: &Console) -> bool {
         match self.section {
             "/chaos" => console.experiments().is_some(),
-            "/events" | "/evidence" | "/sources" | "/collectors" | "/rules" | "/users" => {
+            "/evidence" | "/sources" | "/collectors" | "/rules" | "/users" => {
                 console.findings().cluster().is_some()
             }
             _ => true,
