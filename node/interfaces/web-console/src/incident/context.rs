@@ -52,7 +52,8 @@ fn events_url(kind: NameKind, name: &str) -> String {
     match kind {
         NameKind::Account => events::entity_url("account", name),
         NameKind::Host => events::entity_url("host", name),
-        NameKind::Domain => events::search_url(&format!("domain:{}", search::quote(name))),
+        // A domain in a command is in no field of its own.
+        NameKind::Domain => events::search_url(&format!("domain:{0} OR {0}", search::quote(name))),
         NameKind::File | NameKind::Process => events::search_url(&search::quote(name)),
     }
 }
