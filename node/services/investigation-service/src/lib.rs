@@ -120,7 +120,7 @@ impl Investigator {
         }
         let elapsed = self.clock.now() - started;
 
-        schedule.note_done(incident, self.clock.wall());
+        schedule.note_done(incident, results.len(), self.clock.wall());
         self.store(results).await?;
         Ok(urgency.pause_after(elapsed))
     }

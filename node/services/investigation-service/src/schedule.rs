@@ -18,6 +18,10 @@ const DAY_SECS: f64 = 86_400.0;
 /// The time without a new result after which the follow-ups end.
 const FOLLOW_UP_SECS: f64 = 14.0 * DAY_SECS;
 
+/// The budget is one investigation per second, because each makes all nodes compile its queries and
+/// open their segments. Changed incidents may draw this many seconds of it in advance.
+const MAX_ADVANCE_SECS: f64 = 10.0;
+
 /// The reason why an incident is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Urgency {
@@ -52,6 +56,8 @@ pub(crate) struct Schedule {
     done: BTreeMap<IncidentId, LastRun>,
     /// The time before which no follow-up starts.
     rest_until: Timestamp,
+    /// The time up to which the budget is spent.
+    spent_until: Timestamp,
     /// The start of the investigation that is running.
     started: Timestamp,
 }
@@ -74,12 +80,18 @@ impl Schedule {
         self.started = now;
         self.done.retain(|_, done| now.since(done.at) < FOLLOW_UP_SECS);
 
+        // The clock may have been set back.
+        self.spent_until = self.spent_until.min(now.plus_secs(2.0 * MAX_ADVANCE_SECS));
+        if self.spent_until.since(now) > MAX_ADVANCE_SECS {
+            return None;
+        }
+
         // One that has never been investigated comes first, because its notice may be waiting.
         let changed = candidates(list).filter(|incident| self.has_changed(incident));
         if let Some(incident) = changed.min_by_key(|incident| incident.investigation.is_some()) {
             return Some(Due { incident, urgency: Urgency::Change });
         }
-        if now < self.rest_until {
+        if now < self.rest_until.max(self.spent_until) {
             return None;
         }
         let follow_ups = candidates(list).filter_map(|own| Some((self.follow_up_at(own)?, own)));
@@ -107,12 +119,14 @@ impl Schedule {
         (quiet_secs < FOLLOW_UP_SECS).then(|| done_at.plus_secs(interval))
     }
 
-    /// Notes the end of the investigation that [`Self::next`] has asked for.
-    pub fn note_done(&mut self, incident: &IncidentRecord, now: Timestamp) {
+    /// Notes the end of the investigation that [`Self::next`] has asked for. `count` includes
+    /// those of other incidents that it has caused.
+    pub fn note_done(&mut self, incident: &IncidentRecord, count: usize, now: Timestamp) {
         /// Follow-ups take at most a twentieth of the time.
         const REST_FACTOR: f64 = 19.0;
 
         self.rest_until = now.plus_secs(now.since(self.started) * REST_FACTOR);
+        self.spent_until = self.spent_until.max(now).plus_secs(count as f64);
         let basis = investigation::basis(&incident.summary);
         self.done.insert(incident.id, LastRun { at: now, basis });
     }
