@@ -25,7 +25,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 /// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const ANSWER_STREAM: u64 = 122;
 
-/// What a client needs from the harness of its world.
+/// The services that the harness of a world provides to a client.
 pub trait ClientWorld: Send + Sync {
     fn now(&self) -> Micros;
 

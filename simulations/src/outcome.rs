@@ -1,4 +1,4 @@
-//! What a world hands to the evaluation of a run.
+//! The results of a run, as a world passes them to the evaluation.
 
 use crate::journal::Journal;
 use crate::simulator::Traffic;

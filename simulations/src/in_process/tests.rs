@@ -240,7 +240,8 @@ fn explicit_fault_without_target_is_inconclusive() {
     assert_eq!(run_experiment(text, 1).verdict(), RunVerdict::Inconclusive);
 }
 
-/// Those with real processes need the binary and a capable host; see `tests/system/real_nodes.rs`.
+/// Experiments with real processes need the binary and a capable host; see
+/// `tests/system/real_nodes.rs`.
 #[test]
 #[ignore = "takes minutes"]
 fn library_experiments_pass_their_first_seed() {

@@ -23,7 +23,7 @@ pub(super) fn show_answers(page: &mut TextPage, answers: &[Answer<'_>]) {
         };
         let is_list = matches!(question, Question::Taken | Question::LeftBehind);
         let steps = lines.iter().map(|line| {
-            // A rule's title says in a few words what a long command does.
+            // A rule's title is shorter and clearer than a long command.
             let rule = line.cause.and_then(|cause| cause.rule());
             let rule = rule.filter(|_| is_list && line.found.is_none());
             let text = shorten(&visible(rule.unwrap_or(&line.text)), MAX_ANSWER_CHARS);
